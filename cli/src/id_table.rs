@@ -2,7 +2,7 @@
 //! spreadsheet saves.
 
 use registrar_codecs::infer::{GridRow, grid_with_headings};
-use registrar_text::{Comments, MAX_BYTES};
+use registrar_text::MAX_BYTES;
 use registrar_transfer::{IdRow, SavedIdTable};
 use std::collections::HashMap;
 use std::path::Path;
@@ -48,7 +48,7 @@ impl Columns {
 }
 
 pub(crate) fn read(path: &Path) -> Result<SavedIdTable, String> {
-    let text = registrar_text::read(path, Comments::None, MAX_BYTES).map_err(|error| error.to_string());
+    let text = registrar_text::read(path, MAX_BYTES).map_err(|error| error.to_string());
     text.and_then(|text| parse(&text)).map_err(|why| format!("{}: {why}", path.display()))
 }
 

@@ -49,7 +49,7 @@ pub fn main() -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             output::note(&error.message);
-            ExitCode::from(error.exit as u8)
+            ExitCode::from(error.exit() as u8)
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::review::hints;
 use crate::subjects::{encryption, reach};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_client::{Error, RegistryClient, Reporter};
+use registrar_client::{RegistryClient, Reporter};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_model::{ContextName, Subject};
 use registrar_schema_files::review::{AddedVersions, SuccessiveVersions};
@@ -135,7 +135,7 @@ impl SubjectReview {
 }
 
 /// Compares each planned version of a subject with the versions before it, and collects the warnings.
-async fn review_subject(client: &RegistryClient, subject: PlannedSubject<'_>) -> Result<SubjectReview, Error> {
+async fn review_subject(client: &RegistryClient, subject: PlannedSubject<'_>) -> Result<SubjectReview, Failure> {
     let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config).await?;
     let mut lines = Vec::new();
     for version in subject.versions {

@@ -142,7 +142,7 @@ impl Deks {
                 dek.with_algorithm(keys::dek(&dek.kek, subject_to_read(&dek).await?, version)).flag("deleted", deleted)
             }
             DeksCommand::Create { dek, version, wrapped } => {
-                let wrapped = wrapped.map(|file| text_file(&file, registrar_text::Comments::None)).transpose()?;
+                let wrapped = wrapped.map(|file| text_file(&file)).transpose()?;
                 let wrapped = wrapped.map(|text| text.split_whitespace().collect::<String>());
                 let body = json!({"algorithm": dek.algorithm, "version": version, "encryptedKeyMaterial": wrapped});
                 keys::create_dek(&dek.kek, subject_to_change(&dek).await?, without_nulls(body))

@@ -76,7 +76,7 @@ impl Delete {
         }
 
         let delete_result = self.send_deletes(&client, call).await;
-        if delete_result.as_ref().is_err_and(|failure| failure.exit == Exit::Failed) {
+        if delete_result.as_ref().is_err_and(|failure| failure.exit() == Exit::Failed) {
             let version_name = version.map(|number| number.to_string());
             hints::name_referrers(&client, &subject.to_string(), version_name, self.permanent).await;
         }
@@ -109,14 +109,14 @@ impl Delete {
     async fn send_deletes(&self, client: &RegistryClient, call: Call<Value>) -> Result<Value, Failure> {
         let soft_delete = client.call(call.clone()).await;
         // The soft delete fails with "not found" if it was done earlier. The permanent delete can still follow.
-        let has_failed = soft_delete.as_ref().is_err_and(|failure| failure.exit != Exit::NotFound);
+        let has_failed = soft_delete.as_ref().is_err_and(|failure| failure.exit() != Exit::NotFound);
         if !self.permanent || has_failed {
             return soft_delete;
         }
 
         let progress = if soft_delete.is_ok() { "only the soft delete is done: " } else { "" };
         let permanent_delete = client.call(call.flag("permanent", true)).await;
-        permanent_delete.map_err(|failure| failure.exit.because(format!("{progress}{failure}")))
+        permanent_delete.map_err(|failure| failure.kind.because(format!("{progress}{failure}")))
     }
 
     /// Refuses the form `SUBJECT@VERSION` with `--permanent` or `--keep-last`. Once a subject called `a@1` is
@@ -169,7 +169,7 @@ impl Delete {
         for version in versions {
             let deleted = client.call(calls::delete_version(subject, version)).await;
             deleted.map_err(|why| {
-                why.exit.because(format!("version {version} and the later ones are not deleted: {why}"))
+                why.kind.because(format!("version {version} and the later ones are not deleted: {why}"))
             })?;
         }
         self.server.output.show(&result, &format!("soft-deleted: {target}"))

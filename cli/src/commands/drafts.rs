@@ -12,7 +12,7 @@ use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_eff
 use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
-use registrar_client::{Error, RegistryClient, Transport};
+use registrar_client::{RegistryClient, Transport};
 use registrar_schema_files::Settings;
 use registrar_schema_files::registered::cause_first;
 use registrar_schema_files::review::{SchemaReport, find_subject_hazards};
@@ -173,12 +173,12 @@ async fn approve_draft(
     // Review the draft first: after the approval it is the latest version, and would be compared with itself.
     let report = match client.extension(drafts::get(subject, draft_number)).await {
         Ok(draft) => Ok(review_draft(client, &subject.to_string(), &json!(draft)).await),
-        Err(failure) => Err(Error::from(failure)),
+        Err(failure) => Err(failure),
     };
     let earlier_latest = EarlierLatest::read(client, subject.as_str()).await;
 
     let version = match client.extension(call).await {
-        Err(failure) if failure.exit == Exit::Finding => {
+        Err(failure) if failure.exit() == Exit::Finding => {
             return Err(hints::refused(report.unwrap_or_default().as_ref(), failure));
         }
         approved => approved?,

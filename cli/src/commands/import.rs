@@ -11,7 +11,7 @@ use crate::subjects::no_effect;
 use crate::terminal::Terminal;
 use clap::{ArgGroup, Args};
 use futures_util::stream;
-use registrar_client::{Error, Reporter};
+use registrar_client::Reporter;
 use registrar_model::{ContextName, NamePattern, SchemaId, SubjectGlob};
 use registrar_server::Signals;
 use registrar_transfer::{
@@ -239,7 +239,7 @@ impl Import {
 }
 
 /// Returns SIGINT and SIGTERM as a stream of requests to stop `import --watch`.
-fn listen_for_signals() -> Result<StopRequests, Error> {
+fn listen_for_signals() -> Result<StopRequests, Failure> {
     let signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
     let next = async |mut signals: Signals| {
         signals.wait().await;

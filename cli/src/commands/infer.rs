@@ -10,7 +10,7 @@ use registrar_api::SchemaString;
 use registrar_client::{RegistryClient, Transport, Whole, calls};
 use registrar_codecs::SchemaType;
 use registrar_codecs::infer::{self, Dialect, Inferred, LatestSchema, Samples, TableOptions, TopArray};
-use registrar_text::{Comments, MAX_BYTES, TextStream, printable};
+use registrar_text::{MAX_BYTES, TextStream, printable};
 use serde_json::error::Category;
 use serde_json::{Value, json};
 use std::fmt::Display;
@@ -198,7 +198,8 @@ impl Infer {
 
     fn table(&self, file: &Path, record: &str) -> Result<Inferred, Failure> {
         let (name, input) = open(file)?;
-        let text = registrar_text::read_bytes(input, MAX_BYTES).and_then(|bytes| description(&bytes));
+        // Spreadsheets save CSV in the system's code page. Only ASCII reaches the schema, so other letters may be wrong.
+        let text = registrar_text::read_bytes(input, MAX_BYTES).and_then(|bytes| registrar_text::decode_latin1(&bytes));
         let text = text.map_err(|error| format!("{name}: {error}"))?;
         let mut options = TableOptions::default();
         options.table.clone_from(&self.from_table);
@@ -244,7 +245,7 @@ impl Infer {
                 .map(|found| (found.typed.version, found.typed.id))
         };
         let ((version, id), is_new) = match look_up().await {
-            Err(Failure { exit: Exit::NotFound, .. }) => {
+            Err(failure) if failure.exit() == Exit::NotFound => {
                 let registered = client.call(calls::register(subject, body.clone()).whole()).await?.typed;
                 // Older registries answer only the id.
                 (if let Some(version) = registered.version { (version, registered.id) } else { look_up().await? }, true)
@@ -264,17 +265,6 @@ fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
     let name = path.display().to_string();
     let file = File::open(path).map_err(|error| format!("{name}: {error}"))?;
     Ok((name, Box::new(file)))
-}
-
-/// Decodes the file that describes a table. Text that is not UTF-8 is read as Latin-1, because spreadsheets save CSV in
-/// the code page of the system. Only ASCII reaches the schema, so the other letters need not be right.
-fn description(bytes: &[u8]) -> std::io::Result<String> {
-    let mut unmarked = Vec::new();
-    TextStream::new(bytes).read_to_end(&mut unmarked)?;
-    registrar_text::check_start(&unmarked)?;
-    let text =
-        String::from_utf8(unmarked).unwrap_or_else(|error| error.as_bytes().iter().copied().map(char::from).collect());
-    registrar_text::decode(text.as_bytes(), Comments::None)
 }
 
 fn unfit(problem: impl Display) -> Failure {

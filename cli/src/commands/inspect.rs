@@ -29,9 +29,9 @@ impl Inspect {
             "type": outline.schema_type.name(),
             "name": outline.name,
             "namespace": outline.namespace,
-            "sha256": hex(&sha256),
-            "md5": hex(&md5),
-            "rabin": hex(&rabin),
+            "sha256": registrar_codecs::hex::print(&sha256),
+            "md5": registrar_codecs::hex::print(&md5),
+            "rabin": registrar_codecs::hex::print(&rabin),
             "fields": fields,
         });
         let columns = ["field", "number", "kind", "default"];
@@ -52,12 +52,4 @@ fn fields(outline: &Outline) -> Vec<Value> {
         }
     }
     all
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes
-        .iter()
-        .flat_map(|byte| [byte >> 4, byte & 15])
-        .filter_map(|digit| char::from_digit(digit.into(), 16))
-        .collect()
 }

@@ -107,7 +107,7 @@ impl NewKey {
         let error = serde_json::from_slice::<ErrorBody>(response.body());
         let is_access_off = error.is_ok_and(|error| error.detail() == Some(ErrorDetail::AccessOff));
         match client.read(&call, &response) {
-            Err(failure) if is_access_off => return Err(failure.exit.because(format!("{failure}; {FIRST_KEY}"))),
+            Err(failure) if is_access_off => return Err(failure.kind.because(format!("{failure}; {FIRST_KEY}"))),
             created => print_key(client, &created?, output)?,
         }
 

@@ -81,7 +81,7 @@ impl Lint {
         let new = GivenReference::link(&client, &subject, references, new).await?;
         warn_if_rust_fails(&new, linter.review);
         let settings = project.settings_of(&new.own);
-        Ok(linter.lint_against_subject(&client, &subject, new, settings).await?)
+        linter.lint_against_subject(&client, &subject, new, settings).await
     }
 }
 

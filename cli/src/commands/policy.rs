@@ -70,10 +70,7 @@ impl Policy {
             PolicyCommand::Get => None,
             PolicyCommand::Grant(granted) => Some(to_json(&granted.added_to(read().await?))?),
             PolicyCommand::Revoke(granted) => Some(to_json(&granted.removed_from(read().await?)?)?),
-            PolicyCommand::Cedar { file } => Some(to_json(&api::Policy {
-                cedar: text_file(&file, registrar_text::Comments::Slashes)?,
-                ..read().await?
-            })?),
+            PolicyCommand::Cedar { file } => Some(to_json(&api::Policy { cedar: text_file(&file)?, ..read().await? })?),
             PolicyCommand::Set { file } => Some(json_object_file(&file)?),
         };
         let call = changed.map_or_else(access::policy, access::set_policy);

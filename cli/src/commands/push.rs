@@ -184,7 +184,7 @@ impl Push {
         if can_continue && let Err(why) = &write_result {
             let message =
                 format!("{why}; {written_count} of {changes} changes are written; run push again to continue");
-            return Err(why.exit.because(message));
+            return Err(why.kind.because(message));
         }
         write_result
     }

@@ -113,7 +113,7 @@ async fn print_table(
         let mut referrers = Vec::new();
         // The list repeats an id for each context in which it refers to the target. One lookup is enough.
         if index < lookup_limit && !ids[..index].contains(&id) {
-            let lookup = referring_versions(&client.typed(), target, id, with_deleted).await;
+            let lookup = referring_versions(client, target, id, with_deleted).await;
             if lookup.is_err() {
                 lookup_limit = index;
             }

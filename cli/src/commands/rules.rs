@@ -137,7 +137,7 @@ impl Rules {
             RulesCommand::Add { name, rule } => {
                 let body = rule.body(name.as_deref(), json!({}))?;
                 let added = match client.extension(rules::add(body.clone()).with_each("context", context)).await {
-                    Err(failure) if failure.exit == Exit::Finding => {
+                    Err(failure) if failure.exit() == Exit::Finding => {
                         return Err(explain_taken_name(&client, &resolver, &body, failure).await);
                     }
                     added => added?,
@@ -182,7 +182,7 @@ async fn set_rule(
     let is_whole_rule = flags.describes_whole_rule();
     let old_rule = match client.extension(rules::get(name)).await {
         Ok(old_rule) => Some(old_rule),
-        Err(failure) if is_whole_rule && matches!(failure.exit, Exit::NotFound | Exit::Denied) => None,
+        Err(failure) if is_whole_rule && matches!(failure.exit(), Exit::NotFound | Exit::Denied) => None,
         Err(failure) => return Err(failure),
     };
 
@@ -223,7 +223,7 @@ async fn explain_taken_name(
         "to keep it and add a second rule, write another name after `rules add`".to_owned()
     };
     let subjects = if old.is_empty() { "all subjects".to_owned() } else { old.join(", ") };
-    refusal.exit.because(format!("the rule {name} exists already, for {subjects} (409); {advice}"))
+    refusal.kind.because(format!("the rule {name} exists already, for {subjects} (409); {advice}"))
 }
 
 /// Returns whether a request adds the ready-made rule (preset) after which `stored` is named, with the same severity

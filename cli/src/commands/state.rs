@@ -83,8 +83,7 @@ impl State {
 
 /// Says how many subjects import a version that has been deprecated or disabled, and what that means for them.
 async fn note_importers(client: &RegistryClient, subject: &str, version: u32, is_disabled: bool) {
-    let importers =
-        affected::referrers(&client.typed(), &Subject::parse(subject), Some(version.to_string()), false).await;
+    let importers = affected::referrers(client, &Subject::parse(subject), Some(version.to_string()), false).await;
     let sentences = hints::or_noted("who imports this version", importers);
     for sentence in &sentences {
         note(sentence);

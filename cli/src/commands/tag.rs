@@ -54,10 +54,10 @@ impl Tag {
 
         // These two reads are made before the change, for the warnings below.
         let earlier_versions = SuccessiveVersions::read(&client, &name, None).await;
-        let old_version = client.typed().call_uncounted(calls::version(&subject, version)).await;
+        let old_version = client.call_uncounted(calls::version(&subject, version)).await;
         // The registry would take a version that the subject lacks from another context.
         let old_version = match old_version {
-            Err(error) if error.is_not_found() && client.keeps_to_default_context() => return Err(error.into()),
+            Err(error) if error.is_not_found() && client.keeps_to_default_context() => return Err(error),
             result => result,
         };
 

@@ -46,10 +46,8 @@ impl Undelete {
         match version {
             Some(VersionName::Latest) => Err(Exit::Usage.because(NEEDS_NUMBER)),
             Some(VersionName::Number(version)) => {
-                let was_live = client
-                    .call(summary_call)
-                    .await
-                    .is_ok_and(|response| response.summary.versions.contains(&version.get()));
+                let was_live =
+                    client.call(summary_call).await.is_ok_and(|response| response.versions.contains(&version.get()));
                 let earlier_latest = EarlierLatest::read(&client, subject.as_str()).await;
 
                 let call =
@@ -66,13 +64,11 @@ impl Undelete {
                 self.server.output.members(&state)
             }
             None => {
-                let details = client.extension(summary_call).await;
-                let details = subject.or_suggest_deleted(&client, &["--state", "deleted"], details).await?;
-                // An older server also lists the versions that were deleted one by one.
-                if details.deleted_with_subject.is_none() {
-                    return Err(Exit::Usage.because(format!("the server is older than 0.7.0, so {NEEDS_NUMBER}")));
-                }
-                self.undelete_all(&client, &subject, &details.summary.deleted_versions).await
+                let summary = client.extension(summary_call).await;
+                let summary = subject.or_suggest_deleted(&client, &["--state", "deleted"], summary).await?;
+                // Without this confirmation, the list may have versions that were deleted one by one.
+                summary.deleted_with_subject.ok_or_else(|| Failure::of_old_server("deletedWithSubject"))?;
+                self.undelete_all(&client, &subject, &summary.deleted_versions).await
             }
         }
     }
@@ -92,7 +88,7 @@ impl Undelete {
         {
             let failed = Self::explain_failure(client, subject, version, Err(error)).await;
             return failed
-                .map_err(|why| why.exit.because(format!("{why}; still deleted: version {}", plain(&json!(left)))));
+                .map_err(|why| why.kind.because(format!("{why}; still deleted: version {}", plain(&json!(left)))));
         }
         // Meanwhile, a producer may have registered its schema without the rules.
         if let Some(newest) = versions.iter().max() {
@@ -111,13 +107,13 @@ impl Undelete {
         result: Result<T, Failure>,
     ) -> Result<T, Failure> {
         match result {
-            Err(refusal) if refusal.exit == Exit::Finding => {
+            Err(refusal) if refusal.exit() == Exit::Finding => {
                 let report = hints::or_noted(
                     "the causes",
                     explain_undelete(client, subject.as_str(), version, &Terminal::Normal).await,
                 );
                 let refusal = hints::refused(report.as_ref(), refusal);
-                Err(refusal.exit.because(format!("{refusal}; --force undeletes version {version} all the same")))
+                Err(refusal.kind.because(format!("{refusal}; --force undeletes version {version} all the same")))
             }
             result => subject.or_suggest_deleted(client, &["--deleted"], result).await,
         }

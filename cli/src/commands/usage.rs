@@ -9,7 +9,7 @@ use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName};
 use clap::Args;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use registrar_api::{SubjectUsage, VersionUsage};
-use registrar_client::{RegistryClient, Transport, calls, usage_details, whole_usage};
+use registrar_client::{RegistryClient, Transport, calls, whole_usage};
 use registrar_http::DAY_MILLIS;
 use serde_json::{Value, json};
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -47,8 +47,7 @@ impl Usage {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?;
-        let details = usage_details(&client, &subject, None).await.map_err(explain_missing_usage)?;
-        let usage = &details.usage;
+        let usage = whole_usage(&client, &subject, None).await.map_err(explain_missing_usage)?;
 
         let mut rows = vec![["VERSION", "ID", "STATE", "LAST FETCHED", "BY"].map(String::from)];
         rows.extend(usage.versions.iter().map(|used| {
@@ -56,9 +55,9 @@ impl Usage {
                 .each_ref()
                 .map(plain)
         }));
-        self.server.output.show(&json!(details), &table(&rows))?;
+        self.server.output.show(&json!(usage), &table(&rows))?;
         note(&format!("recorded since {}; {CAVEAT}", plain(&day(usage.since))));
-        if details.users_hidden == Some(true) {
+        if usage.users_hidden == Some(true) {
             note("others than you are named only if you may read the audit of every subject with that schema");
         }
         Ok(())
@@ -92,7 +91,7 @@ impl Unused {
     ) -> Result<Vec<Value>, Failure> {
         let usage = match whole_usage(client, &subject, None).await {
             // It was deleted since the list was read.
-            Err(failure) if failure.exit == Exit::NotFound => return Ok(Vec::new()),
+            Err(failure) if failure.exit() == Exit::NotFound => return Ok(Vec::new()),
             usage => usage.map_err(explain_missing_usage)?,
         };
 
@@ -130,16 +129,18 @@ impl Unused {
 /// sorted, and an empty list means all versions. There is no warning if the registry records no usage.
 pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &SubjectName, versions: &[u32]) {
     let only = if let [version] = versions { Some(*version) } else { None };
-    let details = match usage_details(client, subject, only).await {
-        Ok(details) => details,
-        Err(failure) if failure.exit == Exit::Unavailable => return note(&format!("recent use is unknown: {failure}")),
+    let usage = match whole_usage(client, subject, only).await {
+        Ok(usage) => usage,
+        Err(failure) if failure.exit() == Exit::Unavailable => {
+            return note(&format!("recent use is unknown: {failure}"));
+        }
         Err(_) => return,
     };
-    let mut recent = details.usage.recently_fetched(now());
+    let mut recent = usage.recently_fetched(now());
     recent.retain(|used| versions.is_empty() || versions.binary_search(&used.version).is_ok());
     for used in recent.iter().take(WARNED_VERSIONS) {
         let names = Some(users(used).join(", ")).filter(|names| !names.is_empty());
-        let by = names.map(|names| format!(" by {names}{}", details.hidden_users_clause()));
+        let by = names.map(|names| format!(" by {names}{}", usage.hidden_users_clause()));
         let version = used.version;
         let id = used.id;
         let day = plain(&day(used.last_day));
@@ -155,11 +156,11 @@ pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &Subjec
 /// Rewords the error for an unknown usage route, because a registrar without `REGISTRAR_USAGE` responds in the same way
 /// as another product.
 fn explain_missing_usage(failure: Failure) -> Failure {
-    if failure.exit != Exit::NeedsRegistrar {
+    if failure.exit() != Exit::NeedsRegistrar {
         return failure;
     }
     failure
-        .exit
+        .kind
         .because("the server records no usage; that needs a registrar with REGISTRAR_USAGE=true (on AWS, Usage)")
 }
 

@@ -12,7 +12,7 @@ use crate::views::to_json;
 use clap::Args;
 use registrar_api::Validation;
 use registrar_client::calls::rules;
-use registrar_explain::violations::{check_in, refusing};
+use registrar_explain::violations::refusing;
 use registrar_schema_files::registered::cause_first;
 use registrar_schema_files::review::{Finding, SchemaReport};
 
@@ -41,7 +41,7 @@ impl Validate {
             self.schema.request(&client, &self.project, &self.subject, Intent::PredictWrite).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
 
-        let breaks_lint_rule = refusing(&result).any(|violation| check_in(&violation.message).is_some());
+        let breaks_lint_rule = refusing(&result).any(|violation| violation.check.is_some());
         let refusal_report = if result.is_compatible == Some(false) || breaks_lint_rule {
             hints::or_noted("the causes", Box::pin(schema.refusal(self.normalize)).await)
         } else {

@@ -98,7 +98,7 @@ impl Watch {
             let is_long_poll = has_answered && !self.once;
             let wait = is_long_poll.then_some(hold_seconds);
             let page = match self.page(client, request_cursor.as_deref(), wait).await {
-                Err(failure) if failure.exit == Exit::Unavailable && is_long_poll => {
+                Err(failure) if failure.exit() == Exit::Unavailable && is_long_poll => {
                     if !is_down {
                         is_down = true;
                         note(&format!("{failure}; trying again"));
@@ -148,7 +148,7 @@ impl Watch {
         client.read(&call, &response).map_err(|failure| match &self.cursor_file {
             // The server's remedy does not work here, because a saved cursor takes precedence over --from.
             Some(file) if response.status() == StatusCode::GONE && file.exists() => {
-                failure.exit.because(format!("{failure}; to get a new cursor, delete {}", file.display()))
+                failure.kind.because(format!("{failure}; to get a new cursor, delete {}", file.display()))
             }
             _ => failure,
         })

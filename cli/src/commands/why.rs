@@ -133,10 +133,10 @@ async fn explain_refusal(
     let explained = Box::pin(unblock::explain(client, subject, refused, &lookup, review, style)).await.map(Some);
     let (lines, report) = hints::or_noted("the causes", explained).unzip();
     // Neither an edit nor force helps a producer that has the wrong subject or setting.
-    if let Some(mistake) = hints::or_noted("a cause", lookup.misdirected(&client.typed()).await) {
+    if let Some(mistake) = hints::or_noted("a cause", lookup.misdirected(client).await) {
         return (vec![mistake.line()], report);
     }
-    let other = hints::or_noted("its other subjects", lookup.also_registered(&client.typed()).await);
+    let other = hints::or_noted("its other subjects", lookup.also_registered(client).await);
     (other.into_iter().chain(lines.unwrap_or_else(|| vec![refused.message.clone()])).collect(), report)
 }
 
@@ -150,12 +150,12 @@ fn heading(refused: &RefusedRequest) -> String {
 /// Prints a reminder if the subject encrypts fields. It also prints advice if the registry has refused requests for a
 /// subject that this subject's latest version refers to.
 async fn note_encryption_and_imports(client: &RegistryClient, subject: &Subject) {
-    let encryption = encryption_reminder(&client.typed(), subject).await;
+    let encryption = encryption_reminder(client, subject).await;
     if let Some(reminder) = hints::or_noted("whether the subject encrypts", encryption) {
         note(&reminder);
     }
 
-    let imports = refused_imports(&client.typed(), subject).await;
+    let imports = refused_imports(client, subject).await;
     for line in hints::advice_lines(client, "the imports", imports).await {
         note(&line);
     }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use http::Response;
 use http::header::LOCATION;
 use registrar_api::{ErrorBody, ErrorCode};
-use registrar_client::{Error, ErrorKind, Symptom};
+use registrar_client::{ErrorKind, Failure, Symptom};
 use serde_json::Value;
 
 const CERTIFICATE: &str =
@@ -43,7 +43,7 @@ const OF_FRONT: [(&str, &str); 7] = [
     ),
 ];
 
-pub(super) fn unanswered(error: Error) -> Problem {
+pub(super) fn unanswered(error: Failure) -> Problem {
     let cause = match error.kind {
         ErrorKind::NoResponse(symptom) => of_network(symptom),
         ErrorKind::NoAwsCredentials => {

@@ -78,8 +78,7 @@ pub(super) async fn check_revocation(
     }
 
     let client = destination.open_with_key(key).await;
-    let client =
-        client.map_err(|failure| Problem::new(failure.into(), "the profile: it cannot be used with an API key"))?;
+    let client = client.map_err(|failure| Problem::new(failure, "the profile: it cannot be used with an API key"))?;
     let reader = DoctorClient::new(&client);
 
     let cached_read = match cache_version(scratch, &reader, COMMON).await {

@@ -53,12 +53,12 @@ impl<'a> DoctorClient<'a> {
 
     pub(super) async fn respond<T>(&self, call: &Call<T>) -> Result<Response<Bytes>, Problem> {
         let _in_flight = self.track(&call.method).await;
-        self.client.typed().respond(call).await.map_err(unanswered)
+        self.client.respond(call).await.map_err(unanswered)
     }
 
     pub(super) async fn exchange(&self, request: Request<Bytes>) -> Result<Response<Bytes>, Problem> {
         let _in_flight = self.track(request.method()).await;
-        self.client.typed().exchange(request).await.map_err(unanswered)
+        self.client.exchange(request).await.map_err(unanswered)
     }
 
     pub(super) async fn call<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Problem> {

@@ -5,7 +5,7 @@
 //! shows that this way works.
 
 use super::feed::PAUSE;
-use super::probe::{DoctorClient, Permissions};
+use super::probe::Permissions;
 use super::reading::ANONYMOUS;
 use super::report::{CheckOutcome, Problem};
 use super::scratch::ScratchContext;
@@ -43,9 +43,6 @@ pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Re
         if !matches!(&scratch.caller, Permissions::Judged(caller) if caller.principal != ANONYMOUS) {
             return Ok(CheckOutcome::left_out("they are stored only for callers with credentials"));
         }
-        if !can_list_stored(probe).await? {
-            return Ok(CheckOutcome::left_out("this release of the server does not say which of them are stored"));
-        }
     }
 
     match probe.call(calls::look_up(&subject, scratch.sample.request("unregistered")).whole()).await {
@@ -68,12 +65,4 @@ pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Re
         tokio::time::sleep(PAUSE).await;
     }
     Ok(CheckOutcome::Passed("a refused lookup has arrived where `registrar why` finds it".to_owned()))
-}
-
-/// Whether the server's OpenAPI document has the parameter `stored` of `/x/refusals`. An earlier release ignores that
-/// parameter, and would seem to pass the check.
-async fn can_list_stored(probe: &DoctorClient<'_>) -> Result<bool, Problem> {
-    let document = probe.call(calls::openapi()).await?;
-    let parameters = document["paths"]["/x/refusals"]["get"]["parameters"].as_array();
-    Ok(parameters.into_iter().flatten().any(|parameter| parameter["name"] == "stored"))
 }

@@ -4,7 +4,7 @@ use super::function::StackFunction;
 use crate::failure::{Exit, Failure};
 use crate::output::{plain, table};
 use registrar_api::{ErrorBody, ErrorCode};
-use registrar_client::{Error, ErrorKind};
+use registrar_client::ErrorKind;
 use serde_json::{Value, json};
 
 /// The failure of a check: what was observed, and its likely cause.
@@ -25,7 +25,7 @@ impl Problem {
         Self::new(ErrorKind::Conflict.because(seen), cause)
     }
 
-    pub(super) fn new(error: Error, cause: &'static str) -> Self {
+    pub(super) fn new(error: Failure, cause: &'static str) -> Self {
         Self { kind: error.kind, seen: error.message, cause, body: None, function: None }
     }
 
@@ -40,7 +40,7 @@ impl Problem {
         }
     }
 
-    pub(super) fn error(&self) -> Error {
+    pub(super) fn error(&self) -> Failure {
         self.kind.because(&self.seen)
     }
 
@@ -56,7 +56,7 @@ impl Problem {
     /// Returns the exit status of `doctor` for this failed check. A response with 404 or 409 gives the general status
     /// 1, and not that for "not found" or a finding, since the user has named no subject.
     pub(crate) fn exit(&self) -> Exit {
-        match (self.kind, Failure::from(self.error()).exit) {
+        match (self.kind, self.error().exit()) {
             (ErrorKind::Refused { .. }, Exit::NotFound | Exit::Finding) => Exit::Failed,
             (_, exit) => exit,
         }

@@ -4,7 +4,7 @@ use super::probe::{DoctorClient, Permissions};
 use super::report::{CheckOutcome, Problem};
 use super::sample::{SampleFormat, has_doc};
 use registrar_access::Action;
-use registrar_api::{DeploymentDetails, ErrorCode, RegisterSchemaResponse};
+use registrar_api::{ErrorCode, RegisterSchemaResponse};
 use registrar_client::{ErrorKind, calls};
 use registrar_model::ContextName;
 use serde_json::{Value, json};
@@ -176,7 +176,7 @@ impl<'a> ScratchContext<'a> {
             return Err(problem);
         }
 
-        let deployment = self.probe.call(calls::deployment().read_as::<DeploymentDetails<'_>>()).await?;
+        let deployment = self.probe.call(calls::deployment()).await?;
         let Some(seconds) = deployment.max_staleness_seconds else { return Err(problem) };
         Ok(CheckOutcome::Warning(format!(
             "{}; REGISTRAR_MAX_STALENESS_SECONDS (on AWS, MaxStalenessSeconds) allows that for {seconds} s",

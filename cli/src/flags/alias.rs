@@ -38,7 +38,7 @@ impl AliasFlag {
         subject: &SubjectName,
         target_in: fn(&ScopeConfig, &str) -> Option<Subject>,
     ) -> Result<(), Failure> {
-        let config = match client.typed().call(calls::setting(Setting::Config, subject).read_as()).await {
+        let config = match client.call(calls::setting(Setting::Config, subject).read_as()).await {
             Ok(config) => config,
             // A registry without settings for subjects has no aliases.
             Err(failure) if Absence::is_missing(&failure) => {
@@ -51,7 +51,7 @@ impl AliasFlag {
             Err(failure) => {
                 let why =
                     format!("{failure}; nothing is changed, since {subject} may be an alias (--follow-alias goes on)");
-                return Err(Failure::from(failure).exit.because(why));
+                return Err(failure.kind.because(why));
             }
         };
 

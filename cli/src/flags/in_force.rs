@@ -54,7 +54,7 @@ pub(super) async fn show(
 
 /// Reads the mode or configuration that applies to a subject or context, including inherited values, as a JSON object.
 async fn read(client: &RegistryClient, setting: Setting, scope: &Subject) -> Result<Map<String, Value>, Failure> {
-    let response = view::read_in_force(client.typed(), setting, &scope.to_string()).await?;
+    let response = view::read_in_force(client, setting, &scope.to_string()).await?;
     let Value::Object(values) = response else { return Err("the response is not an object; check the URL".into()) };
     Ok(values)
 }
@@ -74,7 +74,7 @@ async fn trace(
         Err(why) => Err(why),
     };
     if let Err(why) = &traced
-        && why.exit != Exit::Denied
+        && why.exit() != Exit::Denied
     {
         note(&format!("the source of the setting could not be found out: {why}"));
     }

@@ -7,7 +7,7 @@ use crate::sources::SourceFlags;
 use crate::subjects::{Intent, SubjectArgument, SubjectResolver, no_effect, parse_reference};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_client::{Error, RegistryClient};
+use registrar_client::RegistryClient;
 use registrar_explain::missing::FailedLookup;
 use registrar_schema_files::push::{self, GivenReference};
 use registrar_schema_files::review::SchemaReport;
@@ -47,7 +47,7 @@ impl Submission {
     pub(crate) async fn send(
         self,
         intent: Intent,
-        send_request: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<(Value, SchemaReport), Error>,
+        send_request: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<(Value, SchemaReport), Failure>,
     ) -> Result<(), Failure> {
         let (Some(subject), Some(file)) = (self.subject.or(self.subject_flag), self.file.or(self.file_flag)) else {
             return Err(Exit::Usage.because("give a subject and a file"));
@@ -66,7 +66,7 @@ impl Submission {
                 if let (Some(report), Output::Json) = (&report, self.sources.server.output) {
                     Output::Json.show(&serde_json::json!(report), "")?;
                 }
-                return Err(hints::refused(report.as_ref(), error.into()));
+                return Err(hints::refused(report.as_ref(), error));
             }
             Err(error) => {
                 if error.is_not_found()
@@ -74,7 +74,7 @@ impl Submission {
                 {
                     note_why_not_found(&client.uncounted(), &lookup).await;
                 }
-                return Err(error.into());
+                return Err(error);
             }
         };
 
@@ -88,7 +88,7 @@ impl Submission {
 
 /// Explains why the registry has not found the schema in its subject.
 async fn note_why_not_found(client: &RegistryClient, lookup: &FailedLookup) {
-    let advice = lookup.explain(&client.typed()).await;
+    let advice = lookup.explain(client).await;
     for line in hints::advice_lines(client, "the cause", advice).await {
         note(&line);
     }

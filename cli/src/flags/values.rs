@@ -1,7 +1,6 @@
 //! Parsers for small argument values that several commands take, such as names, pairs and JSON files.
 
 use crate::failure::{Exit, Failure};
-use registrar_text::Comments;
 use serde_json::Value;
 use std::path::Path;
 
@@ -20,17 +19,17 @@ pub(crate) fn pair(text: &str) -> Result<(String, String), &'static str> {
 }
 
 /// Reads a text file of at most `MAX_FILE_BYTES`, or stdin for `-`.
-pub(crate) fn text_file(path: &Path, comments: Comments) -> Result<String, Failure> {
+pub(crate) fn text_file(path: &Path) -> Result<String, Failure> {
     let text = if path == Path::new("-") {
-        registrar_text::read_from(std::io::stdin(), comments, MAX_FILE_BYTES)
+        registrar_text::read_from(std::io::stdin(), MAX_FILE_BYTES)
     } else {
-        registrar_text::read(path, comments, MAX_FILE_BYTES)
+        registrar_text::read(path, MAX_FILE_BYTES)
     };
     text.map_err(|error| format!("cannot read {}: {error}", path.display()).into())
 }
 
 pub(crate) fn json_object_file(path: &Path) -> Result<Value, Failure> {
-    match serde_json::from_str(&text_file(path, Comments::None)?) {
+    match serde_json::from_str(&text_file(path)?) {
         Ok(object @ Value::Object(_)) => Ok(object),
         Ok(_) => Err(Exit::Usage.because(format!("{} is not a JSON object", path.display()))),
         Err(error) => Err(Exit::Usage.because(format!("{} is not JSON: {error}", path.display()))),

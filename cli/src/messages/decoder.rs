@@ -230,7 +230,7 @@ impl<'a> Decoder<'a> {
         // An unknown id may mean that the first bytes are no prefix at all, so the error guesses what they are.
         let is_id_from_prefix = header.is_none() && bytes.first() == Some(&0) && !self.catalog.flags.is_chosen();
         let schema = match self.catalog.get(selector) {
-            Err(failure) if is_id_from_prefix && failure.exit == Exit::NotFound => {
+            Err(failure) if is_id_from_prefix && failure.exit() == Exit::NotFound => {
                 return Err(self.origin.guessed(failure, bytes));
             }
             result => result?,
@@ -291,7 +291,7 @@ impl<'a> Decoder<'a> {
         }
         if self.flags.keys {
             self.put("\"key\":");
-            self.key(record.key).map_err(|failure| failure.exit.because(format!("the key: {failure}")))?;
+            self.key(record.key).map_err(|failure| failure.kind.because(format!("the key: {failure}")))?;
             self.put(if is_json { "," } else { ",\"value\":" });
         }
         self.checked(record.value, |decoder| decoder.value(record, is_json))?;
@@ -316,7 +316,7 @@ impl<'a> Decoder<'a> {
     /// Adds a hint to a decoding failure if the message looks damaged by a conversion to UTF-8 text.
     pub(crate) fn damaged(&mut self, failure: Failure, bytes: &[u8]) -> Failure {
         let has_its_schema = self.flags.lack_prefix() || matches!(bytes, [0 | 1, ..]);
-        if !has_its_schema || !matches!(failure.exit, Exit::Finding | Exit::NotFound) {
+        if !has_its_schema || !matches!(failure.exit(), Exit::Finding | Exit::NotFound) {
             return failure;
         }
         if has_replaced_bytes(bytes) {
@@ -376,7 +376,7 @@ impl<'a> Decoder<'a> {
             _ => "",
         };
         let hint =
-            |failure: Failure| failure.exit.because(format!("{failure}; --key-format hex prints any key{as_number}"));
+            |failure: Failure| failure.kind.because(format!("{failure}; --key-format hex prints any key{as_number}"));
         let wrong_length =
             |wanted| hint(unfit(format!("it has {} bytes, and such a number has {wanted}", bytes.len())));
 

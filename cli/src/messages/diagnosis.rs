@@ -23,7 +23,7 @@ pub(crate) struct Origin {
 }
 
 pub(super) fn because(failure: &Failure, cause: impl std::fmt::Display) -> Failure {
-    failure.exit.because(format!("{failure}; {cause}"))
+    failure.kind.because(format!("{failure}; {cause}"))
 }
 
 impl Origin {

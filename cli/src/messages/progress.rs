@@ -80,8 +80,8 @@ impl Progress {
         self.records += 1;
         let Err(failure) = done else { return out.flush_if_full() };
         self.failed += 1;
-        let failure = failure.exit.because(format!("{place}: {failure}"));
-        if !self.keeps_going || !matches!(failure.exit, Exit::Finding | Exit::NotFound | Exit::Failed) {
+        let failure = failure.kind.because(format!("{place}: {failure}"));
+        if !self.keeps_going || !matches!(failure.exit(), Exit::Finding | Exit::NotFound | Exit::Failed) {
             return Err(failure);
         }
         out.flush()?;

@@ -8,7 +8,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use registrar_client::RegistryClient;
 use registrar_codecs::{Codec, Guid, SchemaKey, SchemaType};
-use registrar_text::{Comments, MAX_BYTES};
+use registrar_text::MAX_BYTES;
 use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
@@ -116,7 +116,7 @@ impl<'a> SchemaCache<'a> {
         // No record can be read without it, so --keep-going must not go on.
         let fatal = |failure: Failure| {
             let exit =
-                if matches!(failure.exit, Exit::Denied | Exit::Unavailable) { failure.exit } else { Exit::Usage };
+                if matches!(failure.exit(), Exit::Denied | Exit::Unavailable) { failure.exit() } else { Exit::Usage };
             exit.because(format!("--reader {source}: {failure}"))
         };
         let reader = self.read(source, language).map_err(fatal)?;
@@ -131,9 +131,7 @@ impl<'a> SchemaCache<'a> {
             }
             Some(("id", id)) => (self.flags.clone(), Some(SchemaKey::Id(super::schemas::id(id)?))),
             _ => {
-                let comments = if language == SchemaType::Protobuf { Comments::Slashes } else { Comments::None };
-                let text =
-                    registrar_text::read(Path::new(source), comments, MAX_BYTES).map_err(|error| error.to_string())?;
+                let text = registrar_text::read(Path::new(source), MAX_BYTES).map_err(|error| error.to_string())?;
                 return Ok(FetchedSchema::unregistered(Codec::new(language, &text, &[]).map_err(unfit)?, language));
             }
         };

@@ -75,7 +75,7 @@ impl FetchedSchema {
     ) -> Result<Self, Failure> {
         let Whole { typed: found, json } = response;
         let subject = found.subject.as_deref().map(Subject::parse);
-        let versions = client.typed().referenced_versions(found.subject.as_deref(), &found).await?;
+        let versions = client.referenced_versions(found.subject.as_deref(), &found).await?;
         let referenced: Vec<_> = versions.into_iter().map(registrar_formats::NamedText::from).collect();
         let language = &found.schema_type;
         let schema_type = SchemaType::parse(language).ok_or_else(|| format!("there is no codec for {language:?}"))?;
@@ -141,13 +141,13 @@ impl SchemaFlags {
         key: Option<SchemaKey>,
     ) -> Result<FetchedSchema, Failure> {
         let (response, id) = match (key, self.subject.as_deref()) {
-            (Some(SchemaKey::Id(id)), subject) => match client.typed().schema_of_id(id, subject).await {
+            (Some(SchemaKey::Id(id)), subject) => match client.schema_of_id(id, subject).await {
                 Err(error) if !HAS_SEARCHED.swap(true, Ordering::Relaxed) => {
-                    return Err(about_id(client, self.subject.clone(), id.get(), error.into()).await);
+                    return Err(about_id(client, self.subject.clone(), id.get(), error).await);
                 }
                 found => (found?, Some(id)),
             },
-            (Some(SchemaKey::Guid(guid)), _) => client.typed().schema_of_guid(guid).await?,
+            (Some(SchemaKey::Guid(guid)), _) => client.schema_of_guid(guid).await?,
             (None, Some(subject)) => {
                 let call = calls::version(subject, self.version.as_deref().unwrap_or("latest"));
                 let found = client.schema(call.read_as()).await?;

@@ -17,10 +17,10 @@ pub(super) async fn fetch_for_topic(
     id: SchemaId,
 ) -> Result<FetchedSchema, Failure> {
     let subject = format!("{topic}-{part}");
-    let schema = match client.typed().schema_of_id(id, Some(&subject)).await.map_err(Failure::from) {
+    let schema = match client.schema_of_id(id, Some(&subject)).await {
         Ok(response) => FetchedSchema::compile(client, response, Some(id)).await?,
         // Under the other naming strategies, the topic has no such subject.
-        Err(failure) if matches!(failure.exit, Exit::NotFound | Exit::Denied) => {
+        Err(failure) if matches!(failure.exit(), Exit::NotFound | Exit::Denied) => {
             SchemaFlags::default().fetch(client, Some(SchemaKey::Id(id))).await?
         }
         Err(failure) => return Err(failure),
@@ -51,7 +51,7 @@ async fn warn_of_other_contexts(
         if other.name() != owner.name() || other == *owner {
             continue;
         }
-        let rival = match client.typed().schema_of_id(id, Some(&name)).await {
+        let rival = match client.schema_of_id(id, Some(&name)).await {
             Err(error) if error.is_not_found() => continue,
             response => response?.typed,
         };
@@ -84,9 +84,9 @@ async fn check_other_owner(
     id: SchemaId,
 ) -> Result<(), Failure> {
     // A registry looks for a subject in the other contexts too.
-    let topic_subject = match client.typed().call(calls::version(subject, "latest")).await.map_err(Failure::from) {
+    let topic_subject = match client.call(calls::version(subject, "latest")).await {
         Ok(latest) => Subject::parse(&latest.subject),
-        Err(failure) if matches!(failure.exit, Exit::NotFound | Exit::Denied) => {
+        Err(failure) if matches!(failure.exit(), Exit::NotFound | Exit::Denied) => {
             if is_of_other_topic(owner, topic) {
                 note(&format!(
                     "warning: the id {} belongs to {owner}, and the topic's subject {subject} is not found",

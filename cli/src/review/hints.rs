@@ -5,7 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::note;
 use crate::terminal::Terminal;
 use registrar_api::{ErrorCode, SchemaString};
-use registrar_client::{Error, ErrorKind, RegistryClient, Reporter};
+use registrar_client::{ErrorKind, RegistryClient, Reporter};
 use registrar_explain::{Advice, REGISTRY_FLAGS, affected, for_caller, missing};
 use registrar_model::Subject;
 use registrar_schema_files::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck};
@@ -13,7 +13,7 @@ use registrar_schema_files::{LinkedSchema, registered};
 
 /// Unwraps the result of a request that only adds detail to a command's output. After an error, it prints that `what`
 /// could not be found out, and returns the default value.
-pub(crate) fn or_noted<T: Default>(what: &str, found: Result<T, Error>) -> T {
+pub(crate) fn or_noted<T: Default>(what: &str, found: Result<T, Failure>) -> T {
     found.inspect_err(|why| note(&format!("{what} could not be found out: {why}"))).unwrap_or_default()
 }
 
@@ -22,18 +22,15 @@ pub(crate) fn or_noted<T: Default>(what: &str, found: Result<T, Error>) -> T {
 pub(crate) async fn advice_lines(
     client: &RegistryClient,
     what: &str,
-    found: Result<Vec<Advice>, Error>,
+    found: Result<Vec<Advice>, Failure>,
 ) -> Vec<String> {
     let mut advice = or_noted(what, found);
-    or_noted(
-        "your permissions",
-        for_caller(&client.typed(), &Terminal::Normal.given_flags(&REGISTRY_FLAGS), &mut advice).await,
-    );
+    or_noted("your permissions", for_caller(client, &Terminal::Normal.given_flags(&REGISTRY_FLAGS), &mut advice).await);
     advice.iter().map(Advice::line).collect()
 }
 
 /// Whether an error says that the registry has refused a schema as incompatible, or for breaking a content rule.
-pub(crate) fn has_findings(error: &Error) -> bool {
+pub(crate) fn has_findings(error: &Failure) -> bool {
     use ErrorCode::{ContentRuleBroken, Incompatible, LegacyIncompatible};
     matches!(error.kind, ErrorKind::Refused { code: Some(Incompatible | LegacyIncompatible | ContentRuleBroken), .. })
 }
@@ -44,7 +41,7 @@ pub(crate) async fn linked(
     subject: &str,
     schema: SchemaString<'static>,
     label: String,
-) -> Result<LinkedSchema, Error> {
+) -> Result<LinkedSchema, Failure> {
     registered::linked(client, SchemaString { subject: Some(subject.to_owned().into()), ..schema }, label).await
 }
 
@@ -53,7 +50,7 @@ pub(crate) async fn linked(
 pub(crate) async fn compatibility_report(
     client: &RegistryClient,
     subject: &str,
-    schema: Result<LinkedSchema, Error>,
+    schema: Result<LinkedSchema, Failure>,
 ) -> Option<SchemaReport> {
     let review = Review::new(&Terminal::Normal);
     let report = async { SubjectCheck::new(client, subject, &review).check_compatibility(&schema?, None).await };
@@ -67,7 +64,7 @@ pub(crate) fn warning_lines(warnings: &[Finding]) -> Vec<String> {
 
 /// Unwraps the warnings about a new version, such as data that it loses. If the search for them has failed, it prints a
 /// note and returns none. Call it only after the registry has accepted the schema, or the note repeats the refusal.
-pub(crate) fn accepted_warnings(warnings: Result<Vec<Finding>, Error>) -> Vec<Finding> {
+pub(crate) fn accepted_warnings(warnings: Result<Vec<Finding>, Failure>) -> Vec<Finding> {
     or_noted("whether the schema loses data", warnings)
 }
 
@@ -93,13 +90,13 @@ pub(crate) fn refused(report: Option<&SchemaReport>, refusal: Failure) -> Failur
         _ => return refusal,
     };
     note_report(report);
-    refusal.exit.because(why)
+    refusal.kind.because(why)
 }
 
 pub(crate) async fn affected_by(client: &RegistryClient, subject: &str, schema: &LinkedSchema) -> Vec<String> {
     // The report of an invalid schema says so.
     let Ok(schema) = schema.parsed() else { return Vec::new() };
-    or_noted("who is affected", affected::by_change(&client.typed(), &Subject::parse(subject), &schema).await)
+    or_noted("who is affected", affected::by_change(client, &Subject::parse(subject), &schema).await)
 }
 
 /// Prints the subjects that refer to a version of `subject`, or with `None` to any of its versions.
@@ -111,7 +108,7 @@ pub(crate) async fn name_referrers(
 ) {
     for line in or_noted(
         "the referring subjects",
-        affected::referrers(&client.typed(), &Subject::parse(subject), version, with_deleted).await,
+        affected::referrers(client, &Subject::parse(subject), version, with_deleted).await,
     ) {
         note(&line);
     }
@@ -119,11 +116,11 @@ pub(crate) async fn name_referrers(
 
 /// Extends the error for a schema id that was not found with a hint at the cause. Other errors are left as they are.
 pub(crate) async fn about_id(client: &RegistryClient, subject: Option<String>, id: u32, failure: Failure) -> Failure {
-    if failure.exit != Exit::NotFound {
+    if failure.exit() != Exit::NotFound {
         return failure;
     }
-    match missing::unknown_id(&client.typed(), Subject::parse(&subject.unwrap_or_default()).context(), id).await {
-        Ok(hint) => failure.exit.because(format!("{failure}. {}", hint.trim_end_matches('.'))),
-        Err(why) => failure.exit.because(format!("{failure}; the cause could not be found out: {why}")),
+    match missing::unknown_id(client, Subject::parse(&subject.unwrap_or_default()).context(), id).await {
+        Ok(hint) => failure.kind.because(format!("{failure}. {}", hint.trim_end_matches('.'))),
+        Err(why) => failure.kind.because(format!("{failure}; the cause could not be found out: {why}")),
     }
 }

@@ -59,7 +59,7 @@ fn with_git_advice(failure: Failure, against: &SchemaSource) -> Failure {
         return failure;
     }
 
-    failure.exit.because(format!("{failure}; to compare with a Git revision, give --git in place of --against"))
+    failure.kind.because(format!("{failure}; to compare with a Git revision, give --git in place of --against"))
 }
 
 impl HistoryFlags {
@@ -138,7 +138,7 @@ impl HistoryFlags {
             SchemaSource::Path(path) if path.is_dir() || path.is_file() => Some(path),
             _ => None,
         };
-        Ok(refusals(&search, &sources.into_iter().filter_map(on_disk).collect::<Vec<_>>(), histories, reporter)?)
+        refusals(&search, &sources.into_iter().filter_map(on_disk).collect::<Vec<_>>(), histories, reporter)
     }
 
     /// Loads the new schemas, and pairs each with its earlier versions from `--git` or `--against`. The result also has

@@ -5,7 +5,7 @@ use super::hints;
 use crate::terminal::Terminal;
 use registrar_access::Action;
 use registrar_api::{ErrorCode, RefusedRequest};
-use registrar_client::{Error, RegistryClient, Reporter};
+use registrar_client::{Failure, RegistryClient, Reporter};
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, REGISTRY_FLAGS};
 use registrar_schema_files::review::{Review, SchemaReport, Style, SubjectCheck};
@@ -21,8 +21,8 @@ pub(crate) async fn explain_miss(
     lookup: &FailedLookup,
     review: &Review,
     style: Style,
-) -> Result<(Vec<String>, Option<SchemaReport>), Error> {
-    let cause = lookup.find_cause(&client.typed()).await?;
+) -> Result<(Vec<String>, Option<SchemaReport>), Failure> {
+    let cause = lookup.find_cause(client).await?;
     let mut lines = hints::advice_lines(client, "a cause", Ok(cause.advice)).await;
     if lines.is_empty() {
         lines.push(format!("{}.", lookup.nothing_found()));
@@ -61,7 +61,7 @@ pub(crate) async fn explain(
     lookup: &FailedLookup,
     review: &Review,
     style: Style,
-) -> Result<(Vec<String>, SchemaReport), Error> {
+) -> Result<(Vec<String>, SchemaReport), Failure> {
     let verdict = client.extension(lookup.dry_run(false)).await?;
     let schema = hints::linked(client, subject, lookup.schema.clone(), "its schema, judged now".to_owned()).await?;
     let check = SubjectCheck::new(client, subject, review);

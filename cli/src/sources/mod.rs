@@ -109,7 +109,7 @@ impl SourceFlags {
 
                 let call = calls::version(&subject, version).read_as();
                 let found = registered::fetch(&client, call, format!("subject:{subject}@{version}")).await;
-                subject.or_suggest(&client, found.map(SchemaSet::of).map_err(Failure::from)).await
+                subject.or_suggest(&client, found.map(SchemaSet::of)).await
             }
             SchemaSource::Id(id) => {
                 let client = self.server.open().await?;
@@ -121,6 +121,6 @@ impl SourceFlags {
     }
 
     pub(crate) async fn load_one(&self, source: &SchemaSource) -> Result<LinkedSchema, Failure> {
-        Ok(self.load(&self.search(source.path(), &[])?, source).await?.into_one()?)
+        self.load(&self.search(source.path(), &[])?, source).await?.into_one()
     }
 }

@@ -27,7 +27,7 @@ impl EarlierEncryption {
         if change.is_some_and(|change| !changes_rules(change)) {
             return None;
         }
-        match ScopeConfig::read(client.typed(), &scope.to_string()).await {
+        match ScopeConfig::read(client, &scope.to_string()).await {
             Err(why) if is_denied_or_missing(&why) => None,
             found => or_noted(ENCRYPTION, found.map(|config| Some(Self { config }))),
         }
@@ -36,7 +36,7 @@ impl EarlierEncryption {
     /// Reads the configuration of `scope` again after its change, and prints what the change has done to field
     /// encryption. `listed` has the latest rules of the scope's subjects, if they were read already.
     pub(crate) async fn report(self, client: &RegistryClient, scope: &Subject, listed: Option<LatestRules>) {
-        let new_config = ScopeConfig::read(client.typed(), &scope.to_string()).await;
+        let new_config = ScopeConfig::read(client, &scope.to_string()).await;
         let change = new_config.and_then(|new_config| ConfigChange::new(&self.config, new_config));
         let Some(change) = or_noted(ENCRYPTION, change.map(Some)) else { return };
         report_new_subjects(&change, "");
@@ -71,11 +71,11 @@ impl RulesBeforeAlias {
         if scope.is_context() || change.is_none_or(|change| change.get("alias").is_none()) {
             return None;
         }
-        or_noted(ENCRYPTION, ProducersRules::read(&client.typed(), scope).await.map(|rules| Some(Self(rules))))
+        or_noted(ENCRYPTION, ProducersRules::read(client, scope).await.map(|rules| Some(Self(rules))))
     }
 
     pub(crate) async fn report(self, client: &RegistryClient, subject: &Subject) {
-        if let Some(warning) = or_noted(ENCRYPTION, self.0.warn_of_alias(&client.typed(), subject).await) {
+        if let Some(warning) = or_noted(ENCRYPTION, self.0.warn_of_alias(client, subject).await) {
             note(&format!("warning: {warning}"));
         }
     }

@@ -18,7 +18,7 @@ pub(crate) async fn confirm(client: &RegistryClient, scope: &Subject) -> Result<
     if scope.context().is_global() {
         client.keep_to_default_context();
     }
-    let check = Box::pin(FreezeCheck::read(client.typed(), scope)).await;
+    let check = Box::pin(FreezeCheck::read(client, scope)).await;
     if let Ok(FreezeCheck { listing_error: Some(why), .. }) = &check {
         note(&format!("the contexts besides the default one are unknown: {why}"));
     }

@@ -46,7 +46,7 @@ impl SubjectName {
         result: Result<T, Failure>,
     ) -> Result<T, Failure> {
         let failure = match result {
-            Err(failure) if failure.exit == Exit::NotFound => failure,
+            Err(failure) if failure.exit() == Exit::NotFound => failure,
             other => return other,
         };
         Err(match super::no_effect::suggestion(client, self.as_str(), Search::Thorough).await {
@@ -64,7 +64,7 @@ impl SubjectName {
         result: Result<T, Failure>,
     ) -> Result<T, Failure> {
         match result {
-            Err(failure) if failure.exit == Exit::NotFound && self.0.contains('*') => {
+            Err(failure) if failure.exit() == Exit::NotFound && self.0.contains('*') => {
                 Err(with_hint(&failure, &super::no_effect::advice_for_pattern(&self.0, flags)))
             }
             result => self.or_suggest(client, result).await,
@@ -73,7 +73,7 @@ impl SubjectName {
 }
 
 fn with_hint(failure: &Failure, hint: &str) -> Failure {
-    failure.exit.because(format!("{}; {hint}", failure.to_string().trim_end_matches('.')))
+    failure.kind.because(format!("{}; {hint}", failure.to_string().trim_end_matches('.')))
 }
 
 /// Refuses `.`, `..` and an empty name. The last, as from an unset variable, would address the whole registry.

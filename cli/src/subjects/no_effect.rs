@@ -34,7 +34,7 @@ pub(crate) fn command(name: &'static str, words: &[&str]) -> Command {
 
 /// Returns whether a subject has live versions, or `None` if the registry does not tell.
 pub(super) async fn has_versions(client: &RegistryClient, subject: &str) -> Option<bool> {
-    match client.typed().call(calls::versions(subject)).await {
+    match client.call(calls::versions(subject)).await {
         Ok(versions) => Some(!versions.is_empty()),
         Err(error) => error.is_not_found().then_some(false),
     }
@@ -178,7 +178,7 @@ pub(crate) async fn note_if_unmatched(client: &RegistryClient, pattern: &str) {
 
 /// Warns if a registration has added nothing, because its schema is already a version older than the latest.
 pub(crate) async fn note_if_older(client: &RegistryClient, subject: &str, version: u32) {
-    let Ok(latest) = client.typed().call_uncounted(calls::version(subject, "latest")).await else { return };
+    let Ok(latest) = client.call_uncounted(calls::version(subject, "latest")).await else { return };
     if version < latest.version {
         let delete = command("delete", &[subject]).flag("--version", &latest.version.to_string());
         note(&format!(

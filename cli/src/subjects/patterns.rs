@@ -37,11 +37,11 @@ impl KnownSubjects {
         };
 
         match SettingCoverage::read(client, &ContextName::global(), usize::MAX).await {
-            Ok(coverage) if coverage.uncompared.is_none() => {
+            Ok(coverage) => {
                 known.caveat = coverage.has_hidden.then_some("the subjects that you may not read are unknown");
                 known.aliases = coverage.aliases;
             }
-            _ => {
+            Err(_) => {
                 known.caveat = Some("aliases and hidden subjects are unknown, since the server does not list them");
             }
         }

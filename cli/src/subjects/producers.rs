@@ -5,7 +5,7 @@ use super::reach::qualified_name;
 use crate::output::note;
 use crate::review::hints::or_noted;
 use registrar_client::view::{ConfigRules, ScopeConfig};
-use registrar_client::{Error, RegistryClient, calls};
+use registrar_client::{Failure, RegistryClient, calls};
 use registrar_explain::hazards::{InheritedRules, LatestChange, RuledVersion, Rules, find_unfindable};
 use registrar_model::Subject;
 use registrar_schema_files::registered::is_denied_or_missing;
@@ -38,7 +38,7 @@ pub(crate) fn report(change: &LatestChange) {
 /// Prints what deleting a version of `subject` will do to the encryption of fields. If `version` is `None`, the whole
 /// subject is to be deleted.
 pub(crate) async fn report_removal(client: &RegistryClient, subject: &str, version: Option<u32>) {
-    let change = Box::pin(LatestChange::by_removal(&client.typed(), &Subject::parse(subject), version)).await;
+    let change = Box::pin(LatestChange::by_removal(client, &Subject::parse(subject), version)).await;
     report(&or_noted(ENCRYPTION, change));
 }
 
@@ -46,7 +46,7 @@ pub(crate) async fn report_removal(client: &RegistryClient, subject: &str, versi
 /// It is kept to report what that does to encryption.
 pub(crate) struct EarlierLatest {
     subject: Subject,
-    version: Result<Option<RuledVersion>, Error>,
+    version: Result<Option<RuledVersion>, Failure>,
 }
 
 impl EarlierLatest {
@@ -58,16 +58,15 @@ impl EarlierLatest {
     /// `undelete` passes the newest version that it has restored.
     pub(crate) async fn read_version(client: &RegistryClient, subject: &str, version: &str) -> Self {
         let subject = Subject::parse(subject);
-        Self { version: RuledVersion::read(&client.typed(), &subject, version).await, subject }
+        Self { version: RuledVersion::read(client, &subject, version).await, subject }
     }
 
     /// Compares the subject's earlier latest version with the version that is the latest now, and returns what that
     /// changes for producers, such as the end of a field's encryption.
     pub(crate) async fn compare(self, client: &RegistryClient) -> LatestChange {
-        let client = client.typed();
         let change = async {
-            match RuledVersion::latest(&client, &self.subject).await? {
-                Some(new) => LatestChange::between(&client, &self.subject, self.version?.as_ref(), &new).await,
+            match RuledVersion::latest(client, &self.subject).await? {
+                Some(new) => LatestChange::between(client, &self.subject, self.version?.as_ref(), &new).await,
                 None => Ok(LatestChange::default()),
             }
         };
@@ -112,7 +111,7 @@ impl EarlierContracts {
 
     /// Records which metadata and rules the subjects of a scope inherit. Only subjects whose latest version has
     /// metadata or rules count.
-    async fn read_subjects(client: &RegistryClient, scope: &Subject) -> Result<Self, Error> {
+    async fn read_subjects(client: &RegistryClient, scope: &Subject) -> Result<Self, Failure> {
         let listed = list_latest_rules(client, scope).await?;
 
         let mut subjects = Vec::new();
@@ -140,12 +139,12 @@ impl EarlierContracts {
 
     /// Returns a warning that explains the first subject whose producers no longer find their version, and names the
     /// others. Returns `None` if there is no such subject.
-    async fn describe_failing_lookups(&self, client: &RegistryClient) -> Result<Option<String>, Error> {
+    async fn describe_failing_lookups(&self, client: &RegistryClient) -> Result<Option<String>, Failure> {
         let mut first_warning = None;
         let mut further_subjects = Vec::new();
         for SubjectContract { subject, latest_rules, inherited_rules } in &self.subjects {
             let new_rules = read_inherited_rules(client, subject, latest_rules).await?;
-            match find_unfindable(&client.typed(), subject, inherited_rules, &new_rules, None).await? {
+            match find_unfindable(client, subject, inherited_rules, &new_rules, None).await? {
                 Some(hazard) if first_warning.is_none() => {
                     first_warning = Some(format!("{subject}: {}", hazard.message));
                 }
@@ -165,7 +164,7 @@ impl EarlierContracts {
 
 /// Lists the metadata and rules of the latest version of each subject in a scope, without a request for each subject.
 /// Subjects whose latest version has neither are left out.
-pub(super) async fn list_latest_rules(client: &RegistryClient, scope: &Subject) -> Result<LatestRules, Error> {
+pub(super) async fn list_latest_rules(client: &RegistryClient, scope: &Subject) -> Result<LatestRules, Failure> {
     let prefix = if scope.context().is_global() { ":*:".to_owned() } else { qualified_name(scope) };
     let call = calls::schemas().with("subjectPrefix", prefix).flag("latestOnly", true);
 
@@ -186,7 +185,7 @@ async fn read_inherited_rules(
     client: &RegistryClient,
     subject: &Subject,
     latest: &Rules,
-) -> Result<InheritedRules, Error> {
-    let config = ScopeConfig::read(client.typed(), &subject.to_string()).await?;
+) -> Result<InheritedRules, Failure> {
+    let config = ScopeConfig::read(client, &subject.to_string()).await?;
     Ok(InheritedRules::new(latest, &config).map_err(|error| error.to_string())?)
 }

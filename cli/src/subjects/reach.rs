@@ -18,7 +18,7 @@ pub(crate) fn qualified_name(scope: &Subject) -> String {
 /// If `subject` is an alias, warns that its own mode or configuration has no effect, and returns `true`. Returns
 /// `false` if it is no alias, or if that cannot be found out.
 pub(crate) async fn note_if_alias(client: &RegistryClient, setting: Setting, subject: &Subject) -> bool {
-    let target = match find_alias_target(client.typed(), subject).await {
+    let target = match find_alias_target(client, subject).await {
         Ok(Some(target)) => target,
         Ok(None) => return false,
         Err(why) => {
@@ -60,7 +60,7 @@ pub(crate) async fn note_missed_by_applied(client: &RegistryClient, scope: &Subj
 pub(crate) async fn note_missed(client: &RegistryClient, setting: &ContextSetting<'_>) {
     // From here on, each scope is named in full.
     client.keep_to_default_context();
-    let missed = Box::pin(setting.find_missed(client.typed())).await;
+    let missed = Box::pin(setting.find_missed(client)).await;
 
     if !missed.scopes.is_empty() {
         note(&format!("warning: {}", describe_missed(setting, &missed)));
@@ -68,7 +68,6 @@ pub(crate) async fn note_missed(client: &RegistryClient, setting: &ContextSettin
     if let Some(gap) = &missed.gap {
         let why = match gap {
             CoverageGap::NoInventory => "only a registrar lists them",
-            CoverageGap::OlderRelease => "the server is an older release",
             CoverageGap::HiddenScopes => "you may not read all of them",
             CoverageGap::Failed(error) => error.message.as_str(),
         };

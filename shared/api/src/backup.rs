@@ -28,17 +28,6 @@ pub struct Inventory {
     /// The lowest id that a new schema may get, if a restore has set one. At most one page of the inventory has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_id: Option<u32>,
-}
-
-// The released type can take no further field.
-/// One page of the inventory, which lists and counts what the registry stores, for an export. The data of one subject
-/// may be spread over several pages.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "Inventory"))]
-#[doc(hidden)]
-pub struct InventoryDetails {
-    #[serde(flatten)]
-    pub inventory: Inventory,
     /// The scopes that do not follow the settings of the context named by the query parameter `overridesOf`. Absent
     /// without that parameter.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -49,7 +38,6 @@ pub struct InventoryDetails {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
 pub struct Overrides {
     /// For `mode` and each member of a configuration, the scopes whose own settings put another value in force.
     pub scopes: BTreeMap<String, Vec<String>>,

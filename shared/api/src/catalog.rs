@@ -11,32 +11,8 @@ macro_rules! catalog {
         #[cfg(feature = "schemars")]
         pub(crate) fn add_to(generator: &mut schemars::SchemaGenerator) {
             $(generator.subschema_for::<crate::$name $(<$lifetime>)?>();)*
-            generator.subschema_for::<crate::DeploymentDetails<'_>>();
-            generator.subschema_for::<crate::InventoryDetails>();
-            generator.subschema_for::<crate::SummaryDetails<'_>>();
-            generator.subschema_for::<crate::UsageDetails<'_>>();
         }
     };
-}
-
-impl crate::Inventory {
-    /// The name of this type's schema in the OpenAPI document.
-    pub const NAME: &'static str = "Inventory";
-}
-
-impl crate::SchemaRegistryDeployment<'_> {
-    /// The name of this type's schema in the OpenAPI document.
-    pub const NAME: &'static str = "SchemaRegistryDeployment";
-}
-
-impl crate::SubjectSummary<'_> {
-    /// The name of this type's schema in the OpenAPI document.
-    pub const NAME: &'static str = "SubjectSummary";
-}
-
-impl crate::SubjectUsage<'_> {
-    /// The name of this type's schema in the OpenAPI document.
-    pub const NAME: &'static str = "SubjectUsage";
 }
 
 catalog! {
@@ -68,6 +44,7 @@ catalog! {
     Health<'_>,
     Importer<'_>,
     InferredSchema<'_>,
+    Inventory,
     Kek<'_>,
     Key<'_>,
     Metadata<'_>,
@@ -78,6 +55,7 @@ catalog! {
     RuleSet<'_>,
     Schema<'_>,
     SchemaReference<'_>,
+    SchemaRegistryDeployment<'_>,
     SchemaRegistryServerVersion<'_>,
     SchemaString<'_>,
     SchemaTags<'_>,
@@ -85,6 +63,8 @@ catalog! {
     Stats,
     SubjectDetails<'_>,
     Refusals,
+    SubjectSummary<'_>,
+    SubjectUsage<'_>,
     SubjectVersion<'_>,
     Validation,
     VersionState<'_>,

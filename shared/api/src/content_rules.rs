@@ -62,8 +62,7 @@ pub struct Validation {
     /// ended the checks first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_compatible: Option<bool>,
-    /// True if the server has taken into account the request's `pending`, the writes that would come first. Releases
-    /// before 0.4.0 ignore `pending`, and leave this member out.
+    /// True if the server has taken into account the request's `pending`, the writes that would come first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub used_pending: Option<bool>,
     /// The reasons that were found for refusing the registration: first broken content rules, then failures of other
@@ -92,6 +91,12 @@ pub struct Violation {
     pub path: Option<String>,
     /// What is wrong.
     pub message: String,
+    /// The check of a `Lint` rule that is broken, such as `data-loss`; absent if the caller may not see its details.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<String>,
+    /// How to register an intended change anyway. Only the last violation of a `Lint` rule of level ERROR has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub advice: Option<String>,
 }
 
 impl<'a> From<&'a model::ContentRule> for ContentRule<'a> {

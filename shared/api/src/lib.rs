@@ -41,9 +41,7 @@ mod error_reference;
 
 pub use access::{AuditEvent, Explanation, Key, Policy};
 pub use association::{Association, AssociationBatchResponse, AssociationInfo, AssociationResponse, AssociationResult};
-pub use backup::{
-    HashedKey, Inventory, InventoryDetails, MAX_RESERVED_CONTEXTS, Overrides, ReservedIds, VersionHistory,
-};
+pub use backup::{HashedKey, Inventory, MAX_RESERVED_CONTEXTS, Overrides, ReservedIds, VersionHistory};
 pub use changes::{Change, ChangeData, Changes, DeadLetter, FeedSwitch, Webhook};
 pub use config::{Config, ConfigUpdateRequest, Mode, ModeUpdateRequest};
 pub use content::{Metadata, Rule, RuleSet, SchemaEntity, SchemaReference, SchemaTags};
@@ -63,12 +61,12 @@ pub use schema::{
 };
 pub use search::{FoundVersion, SearchMatch};
 pub use server::{
-    Clusters, Context, DeploymentDetails, Empty, Health, SchemaRegistryDeployment, SchemaRegistryServerVersion, Scope,
-    ServerClusterId, Stats,
+    Clusters, Context, Empty, Health, SchemaRegistryDeployment, SchemaRegistryServerVersion, Scope, ServerClusterId,
+    Stats,
 };
-pub use states::{SubjectSummary, SummaryDetails, VersionState};
+pub use states::{SubjectSummary, VersionState};
 pub use subject_lists::{Importer, SubjectDetails};
-pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, UsageDetails, VersionUsage};
+pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, VersionUsage};
 pub use write::to_json;
 
 /// A string in a response: borrowed when the server writes it, owned when a client reads it.

@@ -78,17 +78,6 @@ pub struct SchemaRegistryDeployment<'a> {
     /// otherwise absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inherits_config: Option<bool>,
-}
-
-// The released type can take no further field.
-/// What the server reports about its deployment, such as its attributes and its range of schema ids.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "SchemaRegistryDeployment"))]
-#[serde(rename_all = "camelCase")]
-#[doc(hidden)]
-pub struct DeploymentDetails<'a> {
-    #[serde(flatten)]
-    pub deployment: SchemaRegistryDeployment<'a>,
     /// For how many seconds a cached response may lag behind a write; absent if no lag is allowed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_staleness_seconds: Option<u64>,

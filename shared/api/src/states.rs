@@ -65,19 +65,8 @@ pub struct SubjectSummary<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Mode"))]
     pub mode: Option<Text<'a>>,
-}
-
-/// The versions of a subject, and the settings in force for it.
-// The released type cannot get another field.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "SubjectSummary"))]
-#[serde(rename_all = "camelCase")]
-#[doc(hidden)]
-pub struct SummaryDetails<'a> {
-    #[serde(flatten)]
-    pub summary: SubjectSummary<'a>,
     /// True if the server has obeyed the query parameter `deletedWithSubject`, so that `deletedVersions` has only the
-    /// versions of the subject's last delete. Releases before 0.7.0 ignore that parameter.
+    /// versions of the subject's last delete.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deleted_with_subject: Option<bool>,
 }

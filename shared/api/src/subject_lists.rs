@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
 pub struct SubjectDetails<'a> {
     /// The subject, with its context unless that is the default one.
     pub subject: Text<'a>,
@@ -45,7 +44,6 @@ impl SubjectDetails<'_> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
 pub struct Importer<'a> {
     /// The importing subject, with its context unless that is the default one.
     pub subject: Text<'a>,

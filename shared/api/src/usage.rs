@@ -10,6 +10,7 @@ pub const UNCOUNTED_HEADER: &str = "x-registrar-uncounted";
 /// UTC.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
 pub struct SubjectUsage<'a> {
     /// The subject, with its context unless that is the default one.
     pub subject: Text<'a>,
@@ -19,24 +20,12 @@ pub struct SubjectUsage<'a> {
     pub since: Option<u64>,
     /// The usage of the subject's versions, soft-deleted ones too, in the order of their numbers.
     pub versions: Vec<VersionUsage<'a>>,
-}
-
-// The released type can take no further field.
-/// When each version of a subject was last fetched. A day is given as the milliseconds since 1970 at which it begins in
-/// UTC.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "SubjectUsage"))]
-#[serde(rename_all = "camelCase")]
-#[doc(hidden)]
-pub struct UsageDetails<'a> {
-    #[serde(flatten)]
-    pub usage: SubjectUsage<'a>,
     /// It is true if a version's `users` may lack some who have fetched its id, because the caller may not see them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users_hidden: Option<bool>,
 }
 
-impl UsageDetails<'_> {
+impl SubjectUsage<'_> {
     /// Returns the words that follow the names of a version's users if some may be hidden, and otherwise an empty text.
     pub fn hidden_users_clause(&self) -> &'static str {
         if self.users_hidden == Some(true) { ", and perhaps by others whom you may not see" } else { "" }

@@ -1,7 +1,7 @@
 //! A client for read requests to an AWS service with a JSON API, such as Glue, with retries.
 
 use crate::adaptive_limiter::backoff;
-use crate::{Error, ErrorKind, Failure, Signer, plain};
+use crate::{ErrorKind, Failure, Signer, plain};
 use http::Uri;
 use registrar_net::HttpsClient;
 use registrar_net::aws::{self, CallError};
@@ -30,13 +30,13 @@ impl AwsReader {
                 Err(failure) if failure.is_transient() => {
                     tokio::time::sleep(backoff(round)).await;
                 }
-                outcome => return Ok(outcome?),
+                outcome => return outcome,
             }
         }
-        Ok(self.attempt(target, body).await?)
+        self.attempt(target, body).await
     }
 
-    async fn attempt(&self, target: &str, body: &Value) -> Result<Value, Error> {
+    async fn attempt(&self, target: &str, body: &Value) -> Result<Value, Failure> {
         let request = self.signer.signing().await?.request(&self.url.to_string(), target, body)?;
         aws::call(&self.client, request).await.map_err(|error| match error {
             CallError::NoResponse(failure) => {

@@ -5,7 +5,6 @@ pub mod associations;
 pub mod drafts;
 pub mod key_registry;
 pub mod rules;
-#[doc(hidden)]
 pub mod subject_lists;
 
 use crate::Call;

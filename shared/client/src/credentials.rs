@@ -1,6 +1,6 @@
 //! The credentials that a client sends with its requests, and their redaction from error responses.
 
-use crate::{Error, TokenSource};
+use crate::{Failure, TokenSource};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
@@ -36,7 +36,7 @@ impl Credentials {
         }
     }
 
-    pub(crate) async fn apply(&self, request: &mut Request<Bytes>) -> Result<(), Error> {
+    pub(crate) async fn apply(&self, request: &mut Request<Bytes>) -> Result<(), Failure> {
         let text = match self {
             Self::Bearer(token) => format!("Bearer {}", token.trim()),
             Self::Header(_, key) => key.trim().to_owned(),

@@ -4,7 +4,7 @@
 //! the default context searches the others (rest-api.md §2.3), where the same id means another schema.
 
 use crate::calls::{self, Setting};
-use crate::{Error, RegistryClient, Remote};
+use crate::{Failure, RegistryClient, Remote};
 use bytes::Bytes;
 use http::{Method, Request, Response, StatusCode};
 use percent_encoding::percent_decode_str;
@@ -21,7 +21,6 @@ pub(crate) fn split_context(url: &str) -> Option<(&str, ContextName)> {
 
 impl RegistryClient {
     /// Returns the context `NAME` if the registry's first URL ends in `/contexts/NAME`.
-    #[doc(hidden)]
     pub fn url_context(&self) -> Option<ContextName> {
         let Self::Remote(remote) = self else { return None };
         split_context(remote.bases.first()?).map(|(_, context)| context)
@@ -30,7 +29,6 @@ impl RegistryClient {
     /// Makes a client of a remote registry take a subject name without a context to mean the default context only. From
     /// now on, it ignores a context in its URL, and treats a schema that the registry has found in another context as
     /// not found, unless an alias leads there.
-    #[doc(hidden)]
     pub fn keep_to_default_context(&self) {
         if let Self::Remote(remote) = self {
             remote.keeps_to_default_context.store(true, Relaxed);
@@ -39,7 +37,6 @@ impl RegistryClient {
 
     /// Returns whether this is a client of a remote registry on which [`Self::keep_to_default_context`] has been
     /// called.
-    #[doc(hidden)]
     pub fn keeps_to_default_context(&self) -> bool {
         matches!(self, Self::Remote(remote) if remote.keeps_to_default_context.load(Relaxed))
     }
@@ -80,7 +77,7 @@ impl Remote {
         &self,
         request: &Request<Bytes>,
         response: Response<Bytes>,
-    ) -> Result<Response<Bytes>, Error> {
+    ) -> Result<Response<Bytes>, Failure> {
         let Some((requested_subject, mut error_code)) = subject_of_cross_context_read(request) else {
             return Ok(response);
         };
@@ -114,7 +111,7 @@ impl Remote {
         Ok(refusal)
     }
 
-    async fn get(&self, path: &str) -> Result<Response<Bytes>, Error> {
-        self.send_with_retries(&crate::typed::request(&Method::GET, path, None)?).await
+    async fn get(&self, path: &str) -> Result<Response<Bytes>, Failure> {
+        self.send_with_retries(&crate::exchange::request(&Method::GET, path, None)?).await
     }
 }

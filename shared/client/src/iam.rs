@@ -21,15 +21,7 @@ impl Iam {
         Self { url, signer, client }
     }
 
-    /// Creates an IAM role with the trust policy `trust` unless the role exists, and returns its ARN. It also sets the
-    /// inline `policy`, given as name and document. Calling it again is safe.
-    pub async fn put_role(&self, name: &str, trust: &Value, policy: (&str, &Value)) -> Result<String, Failure> {
-        let (arn, _) = self.create_or_update_role(name, trust, policy.0, policy.1).await?;
-        Ok(arn)
-    }
-
     /// Creates an IAM role unless it exists, and sets its inline policy. Returns the role's ARN, and whether it is new.
-    #[doc(hidden)]
     pub async fn create_or_update_role(
         &self,
         name: &str,

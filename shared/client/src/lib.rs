@@ -2,8 +2,8 @@
 //!
 //! A [`Call`] is a request with its response type, and [`calls`] has a function that builds each one. A [`Transport`]
 //! sends a call and converts failures into its own error type. [`RegistryClient`] is the transport for any
-//! Confluent-compatible registry, remote or in this process. It returns a [`Failure`], which ends a command. Callers
-//! that handle an error by its kind use [`RegistryClient::typed`], which returns an [`Error`] instead.
+//! Confluent-compatible registry, remote or in this process. It returns a [`Failure`], whose
+//! [`ErrorKind`] tells errors apart.
 
 mod adaptive_limiter;
 #[cfg(feature = "aws")]
@@ -11,11 +11,10 @@ mod aws_json;
 mod by_key;
 mod call;
 pub mod calls;
-#[doc(hidden)]
 pub mod coverage;
 mod credentials;
 mod default_context;
-mod error;
+mod exchange;
 mod failure;
 #[cfg(test)]
 mod fake_registry_test;
@@ -34,10 +33,8 @@ mod retries;
 mod sigv4;
 mod text;
 mod transport;
-mod typed;
 mod undelete;
 mod usage;
-#[doc(hidden)]
 pub mod view;
 mod workers;
 
@@ -45,15 +42,13 @@ mod workers;
 pub use aws_json::AwsReader;
 pub use call::{Call, Whole};
 pub use credentials::Credentials;
-pub use error::{Error, ErrorKind};
-pub use failure::{Exit, Failure};
+pub use exchange::is_unknown_route;
+pub use failure::{ErrorKind, Exit, Failure};
 #[cfg(feature = "aws")]
 pub use iam::Iam;
 pub use oauth::TokenSource;
 pub use page_reader::{PageReader, next_query};
-#[doc(hidden)]
 pub use references::ReferencedVersion;
-#[doc(hidden)]
 pub use refusal::{quotes_old_schema, without_quoted_schema};
 pub use registrar_net::Symptom;
 pub use registry::{InProcess, RegistryClient};
@@ -63,11 +58,7 @@ pub use reporter::{Reporter, Silent};
 pub use sigv4::Signer;
 pub use text::plain;
 pub use transport::Transport;
-pub use typed::{TypedClient, is_unknown_route};
-#[doc(hidden)]
 pub use undelete::{UndeleteStopped, deleted_with_subject, undelete_versions};
-#[doc(hidden)]
-pub use usage::usage_details;
 pub use usage::whole_usage;
 pub use view::inherited::carry_inherited;
 pub use view::sources::{SettingInForce, scopes_above};

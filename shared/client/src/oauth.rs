@@ -1,7 +1,7 @@
 //! Fetches and caches OAuth access tokens with the client credentials grant (RFC 6749 §4.4).
 
 use crate::text::encoded;
-use crate::{Error, ErrorKind, plain};
+use crate::{ErrorKind, Failure, plain};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
@@ -46,7 +46,7 @@ impl TokenSource {
 
     /// Returns the cached OAuth token, or fetches a new one once half its lifetime has passed. Concurrent callers wait
     /// for that request.
-    pub(crate) async fn token(&self) -> Result<String, Error> {
+    pub(crate) async fn token(&self) -> Result<String, Failure> {
         let mut last = self.last.lock().await;
         match &*last {
             Some(token) if token.asked_at.elapsed() < token.lifetime / 2 => Ok(token.text.clone()),
@@ -54,7 +54,7 @@ impl TokenSource {
         }
     }
 
-    async fn fetch(&self) -> Result<IssuedToken, Error> {
+    async fn fetch(&self) -> Result<IssuedToken, Failure> {
         let asked_at = Instant::now();
         // The query may hold a secret.
         let url = self.request.uri().to_string();

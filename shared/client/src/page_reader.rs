@@ -15,7 +15,6 @@ const FIRST_LIMIT: usize = 100;
 const LARGEST_LIMIT: usize = 10_000;
 
 /// Fetches the pages of one list from a registry, and chooses a page size that fits into a response.
-#[doc(hidden)]
 pub struct PageReader {
     /// Whether the caller's query has a `limit`, so that the reader must not choose another page size.
     is_fixed: bool,

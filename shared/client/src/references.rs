@@ -20,13 +20,14 @@ pub(crate) type ReferenceCache = Mutex<HashMap<(Subject, i32), Fetched>>;
 type Fetched = (SchemaString<'static>, Value);
 
 /// A version that a schema refers to, directly or not.
-#[doc(hidden)]
 pub struct ReferencedVersion {
     /// The name under which the schema finds this version.
     pub name: String,
+    /// The subject that has this version.
     pub subject: Subject,
     /// The version's number, as the reference has it.
     pub version: i32,
+    /// The text, type and references of the version.
     pub schema: SchemaString<'static>,
     /// The members `metadata` and `ruleSet` of the registry's response.
     pub contract: Value,
@@ -62,7 +63,6 @@ impl From<ReferencedVersion> for NamedText {
 impl RegistryClient {
     /// Makes a client of a remote registry cache the referenced versions that it fetches, apart from references to the
     /// latest version. Nothing expires, so it is only for a short command.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_reference_cache(mut self) -> Self {
         if let Self::Remote(remote) = &mut self {
@@ -79,17 +79,6 @@ impl RegistryClient {
         referrer: Option<&str>,
         references: Vec<SchemaReference<'_>>,
     ) -> Result<Vec<NamedText>, Failure> {
-        Ok(self.typed().referenced_texts(referrer, references).await?)
-    }
-}
-
-impl crate::TypedClient<'_> {
-    /// Fetches the texts that a schema refers to, dependencies first, like [`RegistryClient::referenced_texts`].
-    pub async fn referenced_texts(
-        &self,
-        referrer: Option<&str>,
-        references: Vec<SchemaReference<'_>>,
-    ) -> Result<Vec<NamedText>, crate::Error> {
         let referenced = self.walk_references(referrer, references, Naming::AsRegistered).await?;
         Ok(referenced.versions.into_iter().map(NamedText::from).collect())
     }
@@ -98,12 +87,11 @@ impl crate::TypedClient<'_> {
     ///
     /// A `$ref` is relative to its document, so one name such as `status.json` can mean several JSON Schemas. In that
     /// case all names are resolved, as in `customs/status.json`, whereas a registry would keep only the first.
-    #[doc(hidden)]
     pub async fn referenced_versions(
         &self,
         referrer: Option<&str>,
         schema: &SchemaString<'_>,
-    ) -> Result<Vec<ReferencedVersion>, crate::Error> {
+    ) -> Result<Vec<ReferencedVersion>, Failure> {
         let mut referenced = self.walk_references(referrer, schema.references.clone(), Naming::AsRegistered).await?;
         if referenced.has_namesakes && schema.schema_type == SchemaType::Json.name() {
             let naming = Naming::Resolved(&schema.schema);
@@ -117,7 +105,7 @@ impl crate::TypedClient<'_> {
         referrer: Option<&str>,
         references: Vec<SchemaReference<'_>>,
         naming: Naming<'_>,
-    ) -> Result<Referenced, crate::Error> {
+    ) -> Result<Referenced, Failure> {
         let base = match naming {
             Naming::AsRegistered => String::new(),
             Naming::Resolved(text) => base_of_refs(text, ""),
@@ -156,10 +144,10 @@ impl crate::TypedClient<'_> {
         Ok(referenced)
     }
 
-    async fn fetch_referenced(&self, subject: &Subject, version: i32) -> Result<Fetched, crate::Error> {
-        let cache = match self.0 {
+    async fn fetch_referenced(&self, subject: &Subject, version: i32) -> Result<Fetched, Failure> {
+        let cache = match self {
             // The version -1 is the latest, which changes.
-            RegistryClient::Remote(remote) if version > 0 => remote.references.as_ref(),
+            Self::Remote(remote) if version > 0 => remote.references.as_ref(),
             _ => None,
         };
         let key = (subject.clone(), version);

@@ -1,12 +1,7 @@
 //! Formats a registry's error response in two ways: for logs and scripts, and for a terminal.
-//!
-//! The client chooses the wording when it reads the response. Only the released [`crate::Failure::for_person`], which
-//! the commands do not call, has to read a message back.
 
 use http::StatusCode;
 use std::fmt;
-
-const OPENING: &str = "the registry returned ";
 
 /// Returns whether one message of a compatibility check only repeats the text of the old schema.
 pub fn quotes_old_schema(message: &str) -> bool {
@@ -21,14 +16,7 @@ pub(crate) struct RegistryRefusal<'a> {
     pub(crate) cause: Option<&'a str>,
 }
 
-impl<'a> RegistryRefusal<'a> {
-    /// Parses the text that `to_string` prints back into a refusal. Returns `None` for a refusal without a cause.
-    pub(crate) fn from_message(message: &'a str) -> Option<Self> {
-        let status = message.strip_prefix(OPENING)?.get(..3)?.parse().ok()?;
-        let before_cause = RegistryRefusal { status, cause: Some("") }.to_string();
-        Some(Self { status, cause: Some(message.strip_prefix(&before_cause)?) })
-    }
-
+impl RegistryRefusal<'_> {
     /// Words the refusal for a terminal: the registry's message first, and then the HTTP status in brackets.
     pub(crate) fn for_person(&self) -> String {
         let Some(cause) = self.cause else { return self.to_string() };
@@ -38,7 +26,6 @@ impl<'a> RegistryRefusal<'a> {
 }
 
 /// Removes the schemas that Confluent's messages quote: an invalid one, or the earlier version of an incompatible one.
-#[doc(hidden)]
 pub fn without_quoted_schema(message: &str) -> String {
     let invalid = || {
         let (head, quoted) = message.split_once("Invalid schema {")?;
@@ -57,7 +44,7 @@ pub fn without_quoted_schema(message: &str) -> String {
 }
 
 /// Rewrites Confluent's `{magic=1,keytype=SCHEMA,…}` in a message as "version N of SUBJECT"; `None` if it has none.
-pub(crate) fn with_version_in_words(message: &str) -> Option<String> {
+fn with_version_in_words(message: &str) -> Option<String> {
     let (before, key) = message.split_once("the schema {magic=1,keytype=SCHEMA,subject=")?;
     let (subject, rest) = key.rsplit_once(",version=")?;
     let (version, after) = rest.split_once('}')?;
@@ -66,7 +53,7 @@ pub(crate) fn with_version_in_words(message: &str) -> Option<String> {
 
 impl fmt::Display for RegistryRefusal<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{OPENING}{}", self.status)?;
+        write!(f, "the registry returned {}", self.status)?;
         self.cause.map_or(Ok(()), |cause| write!(f, ": {cause}"))
     }
 }
@@ -76,17 +63,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_status_and_cause_survives_its_message() {
-        for number in 100..1_000 {
-            let refusal = RegistryRefusal { status: StatusCode::from_u16(number).unwrap(), cause: Some("a: b.") };
-            assert_eq!(refusal.for_person(), format!("a: b (HTTP {number})"));
-            assert_eq!(RegistryRefusal::from_message(&refusal.to_string()), Some(refusal));
-        }
-    }
-
-    #[test]
-    fn a_hint_after_a_refusal_without_a_cause_is_not_taken_for_one() {
-        let refusal = RegistryRefusal { status: StatusCode::BAD_GATEWAY, cause: None };
-        assert_eq!(RegistryRefusal::from_message(&format!("{refusal}; run: registrar doctor")), None);
+    fn a_person_reads_the_cause_before_the_status() {
+        let refusal = RegistryRefusal { status: StatusCode::CONFLICT, cause: Some("a: b.") };
+        assert_eq!(refusal.for_person(), "a: b (HTTP 409)");
+        assert_eq!(refusal.to_string(), "the registry returned 409 Conflict: a: b.");
     }
 }

@@ -1,12 +1,11 @@
 //! `RegistryClient`, the client of any Confluent-compatible registry, over the network or in this process.
 
-use crate::typed::{lacks, needs_registrar};
-use crate::{Call, Failure, Remote, Transport, TypedClient, Whole, is_unknown_route};
+use crate::exchange::{lacks, needs_registrar};
+use crate::{Call, Failure, Remote, Transport, Whole, is_unknown_route};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use http::{Method, Request, Response};
+use http::{Request, Response};
 use serde::de::DeserializeOwned;
-use serde_json::Value;
 
 /// A registry that runs in this process, and handles HTTP requests without a network.
 pub trait InProcess: Send + Sync {
@@ -14,7 +13,6 @@ pub trait InProcess: Send + Sync {
     fn answer(&self, request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>>;
 
     /// Returns whether error messages are worded for a terminal, with the registry's reason before the HTTP status.
-    #[doc(hidden)]
     fn is_for_person(&self) -> bool {
         false
     }
@@ -37,11 +35,6 @@ impl RegistryClient {
         }
     }
 
-    /// Returns a view of this client whose errors have an `ErrorKind` to match on, instead of an exit status.
-    pub fn typed(&self) -> TypedClient<'_> {
-        TypedClient(self)
-    }
-
     /// Sends a request to a route that only registrar has, and parses the response. If the server lacks the route, it
     /// fails with `Exit::NeedsRegistrar`.
     pub async fn extension<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Failure> {
@@ -53,17 +46,7 @@ impl RegistryClient {
         call: &Call<T>,
         response: &Response<Bytes>,
     ) -> Result<T, Failure> {
-        if is_unknown_route(response) {
-            Err(needs_registrar(&call.path, response).into())
-        } else {
-            self.read(call, response)
-        }
-    }
-
-    /// Sends an HTTP request with the caller's own headers, and returns the response whatever its status. The URI must
-    /// have only a path and a query.
-    pub async fn exchange(&self, request: Request<Bytes>) -> Result<Response<Bytes>, Failure> {
-        Ok(self.typed().exchange(request).await?)
+        if is_unknown_route(response) { Err(needs_registrar(&call.path, response)) } else { self.read(call, response) }
     }
 
     /// Marks all requests to a remote registry, so that it does not count this tool's fetches as uses of a schema.
@@ -78,30 +61,7 @@ impl RegistryClient {
     /// Sends a request for a schema, and fails if the response has no `schema` text. Plain parsing would take a missing
     /// text for an empty one.
     pub async fn schema<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Whole<T>, Failure> {
-        Ok(self.typed().schema(call).await?)
-    }
-}
-
-impl TypedClient<'_> {
-    /// Makes a call, and fails if the response lacks the text of a schema, like [`RegistryClient::schema`].
-    pub async fn schema<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Whole<T>, crate::Error> {
         let answer = self.call(call.whole()).await?;
         if answer.json["schema"].is_string() { Ok(answer) } else { Err(lacks("schema")) }
-    }
-}
-
-impl Transport for RegistryClient {
-    type Error = Failure;
-
-    async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, Failure> {
-        Ok(self.typed().send(method, path, body).await?)
-    }
-
-    fn refused(&self, method: &Method, path: &str, response: &Response<Bytes>) -> Failure {
-        self.typed().refused(method, path, response).into()
-    }
-
-    fn unreadable(&self, method: &Method, path: &str, error: &serde_json::Error) -> Failure {
-        self.typed().unreadable(method, path, error).into()
     }
 }

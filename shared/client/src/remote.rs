@@ -4,7 +4,7 @@ use crate::credentials::{redact_secrets, secrets_in};
 use crate::default_context::split_context;
 use crate::references::ReferenceCache;
 use crate::retries::{Attempt, Retries, is_idempotent, may_repeat};
-use crate::{Credentials, Error, ErrorKind, Reporter, Silent};
+use crate::{Credentials, ErrorKind, Failure, Reporter, Silent};
 use bytes::Bytes;
 use http::{HeaderMap, Request, Response, Uri};
 use registrar_net::{HttpsClient, NoResponse};
@@ -63,13 +63,12 @@ impl Remote {
     }
 
     /// Sets the advice that the error message for a 401 response gives.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_credentials_advice(self, credentials_advice: Option<String>) -> Self {
         Self { credentials_advice, ..self }
     }
 
-    pub(crate) async fn send(&self, request: &Request<Bytes>) -> Result<Response<Bytes>, Error> {
+    pub(crate) async fn send(&self, request: &Request<Bytes>) -> Result<Response<Bytes>, Failure> {
         let response = self.send_with_retries(request).await?;
         if self.keeps_to_default_context.load(Relaxed) {
             return Box::pin(self.without_other_contexts(request, response)).await;
@@ -77,7 +76,7 @@ impl Remote {
         Ok(response)
     }
 
-    pub(crate) async fn send_with_retries(&self, request: &Request<Bytes>) -> Result<Response<Bytes>, Error> {
+    pub(crate) async fn send_with_retries(&self, request: &Request<Bytes>) -> Result<Response<Bytes>, Failure> {
         let is_idempotent = is_idempotent(request);
         let slowed = || {
             self.reporter
@@ -89,7 +88,7 @@ impl Remote {
 
     /// Sends a request to the registry's URLs in turn, starting with the preferred one, until the outcome is not one to
     /// retry or each URL has been tried. Returns the last outcome.
-    async fn round(&self, request: &Request<Bytes>, is_idempotent: bool) -> Result<Attempt, Error> {
+    async fn round(&self, request: &Request<Bytes>, is_idempotent: bool) -> Result<Attempt, Failure> {
         let first = self.preferred.load(Relaxed);
         let mut index = first;
         loop {
@@ -122,7 +121,7 @@ impl Remote {
         }
     }
 
-    async fn addressed(&self, request: &Request<Bytes>, base: &str) -> Result<Request<Bytes>, Error> {
+    async fn addressed(&self, request: &Request<Bytes>, base: &str) -> Result<Request<Bytes>, Failure> {
         let base = match split_context(base) {
             Some((registry, context)) if !context.is_default() && self.keeps_to_default_context.load(Relaxed) => {
                 registry

@@ -17,7 +17,6 @@ pub trait Reporter: Sync {
     }
 
     /// Shows lines that the user is meant to paste into a file. They follow a note or a warning.
-    #[doc(hidden)]
     fn snippet(&self, lines: &[String]) {
         self.report(lines);
     }
@@ -28,7 +27,6 @@ pub trait Reporter: Sync {
     }
 
     /// Returns whether the user has asked for every detail of a report.
-    #[doc(hidden)]
     fn is_verbose(&self) -> bool {
         false
     }

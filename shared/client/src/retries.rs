@@ -1,6 +1,6 @@
 //! The retry policy: which failed requests are repeated, and after what pause.
 
-use crate::Error;
+use crate::Failure;
 use crate::adaptive_limiter::{AdaptiveLimiter, MAX_PAUSE, Overload, Permit, backoff};
 use bytes::Bytes;
 use http::{Method, Request, Response, StatusCode};
@@ -39,12 +39,12 @@ impl Retries {
     /// There are at most `self.count` retries. But a retry after a refusal for overload is not counted while the
     /// registry accepts other requests or has done so recently, for up to `LONGEST_CALL`. If `self.count` is 0, the
     /// request is sent once, without the limiter.
-    pub(crate) async fn run<F: Future<Output = Result<Attempt, Error>>>(
+    pub(crate) async fn run<F: Future<Output = Result<Attempt, Failure>>>(
         &self,
         is_idempotent: bool,
         send: impl Fn() -> F,
         report_slowdown: impl Fn(),
-    ) -> Result<Attempt, Error> {
+    ) -> Result<Attempt, Failure> {
         if self.count == 0 {
             return send().await;
         }

@@ -1,7 +1,7 @@
 //! Signs requests with AWS Signature Version 4, for example for a registry behind API Gateway or a Lambda function URL
 //! that requires IAM.
 
-use crate::{Error, ErrorKind};
+use crate::{ErrorKind, Failure};
 use aws_credential_types::Credentials;
 use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider};
 use bytes::Bytes;
@@ -29,16 +29,16 @@ impl Signer {
         Self { service: service.to_owned(), region, source, last: Mutex::new(None) }
     }
 
-    pub(crate) async fn sign(&self, request: &mut Request<Bytes>) -> Result<(), Error> {
+    pub(crate) async fn sign(&self, request: &mut Request<Bytes>) -> Result<(), Failure> {
         Ok(self.signing().await?.sign(request)?)
     }
 
-    pub(crate) async fn signing(&self) -> Result<Signing<'_>, Error> {
+    pub(crate) async fn signing(&self) -> Result<Signing<'_>, Failure> {
         let credentials = self.credentials().await?;
         Ok(Signing { service: &self.service, region: &self.region, credentials, time: SystemTime::now() })
     }
 
-    async fn credentials(&self) -> Result<Credentials, Error> {
+    async fn credentials(&self) -> Result<Credentials, Failure> {
         let mut last = self.last.lock().await;
         let lasts = |known: &Credentials| known.expiry().is_none_or(|end| SystemTime::now() + MARGIN < end);
         if let Some(known) = last.clone().filter(lasts) {

@@ -2,7 +2,7 @@
 //! where references allow.
 
 use crate::{Call, Transport, calls};
-use registrar_api::SummaryDetails;
+use registrar_api::SubjectSummary;
 
 /// The failure of restoring several soft-deleted versions of a subject. Some of them may be restored already.
 pub struct UndeleteStopped<E> {
@@ -16,8 +16,8 @@ pub struct UndeleteStopped<E> {
 
 /// Reads the summary of a soft-deleted subject. It lists the versions that were deleted together with the subject, but
 /// not those that had been deleted one by one before.
-pub fn deleted_with_subject(subject: &str) -> Call<SummaryDetails<'static>> {
-    calls::summary(subject).flag("deleted", true).flag("deletedWithSubject", true).read_as()
+pub fn deleted_with_subject(subject: &str) -> Call<SubjectSummary<'static>> {
+    calls::summary(subject).flag("deleted", true).flag("deletedWithSubject", true)
 }
 
 /// Undeletes versions of a subject. The newest comes first, so that no client gets an older one as the latest in

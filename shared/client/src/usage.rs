@@ -1,7 +1,7 @@
 //! Reads when the versions of a subject were last fetched, following all pages of the response.
 
 use crate::{Transport, calls};
-use registrar_api::{SubjectUsage, UsageDetails};
+use registrar_api::SubjectUsage;
 use std::fmt::Display;
 
 const PAGE: usize = 100;
@@ -12,25 +12,13 @@ pub async fn whole_usage<T: Transport>(
     subject: &(impl Display + Sync),
     version: Option<u32>,
 ) -> Result<SubjectUsage<'static>, T::Error> {
-    Ok(usage_details(registry, subject, version).await?.usage)
-}
-
-/// Reads what [`whole_usage`] does, and whether some users are hidden from the caller.
-pub async fn usage_details<T: Transport>(
-    registry: &T,
-    subject: &(impl Display + Sync),
-    version: Option<u32>,
-) -> Result<UsageDetails<'static>, T::Error> {
-    let page = |offset| {
-        let call = calls::usage(subject).with_each("version", version).with("offset", offset).with("limit", PAGE);
-        call.read_as::<UsageDetails<'static>>()
-    };
+    let page = |offset| calls::usage(subject).with_each("version", version).with("offset", offset).with("limit", PAGE);
 
     let mut whole = registry.call(page(0)).await?;
     let mut asked = PAGE;
-    while whole.usage.versions.len() == asked {
+    while whole.versions.len() == asked {
         let next = registry.call(page(asked)).await?;
-        whole.usage.versions.extend(next.usage.versions);
+        whole.versions.extend(next.versions);
         whole.users_hidden = whole.users_hidden.or(next.users_hidden);
         asked += PAGE;
     }

@@ -1,6 +1,6 @@
 //! Runs many requests concurrently, with a limit on their number, and reports their progress.
 
-use crate::{Error, Reporter};
+use crate::{Failure, Reporter};
 use futures_util::{StreamExt, stream};
 use std::cell::OnceCell;
 use std::num::NonZeroU16;
@@ -25,8 +25,8 @@ impl Workers {
         self,
         label: &'static str,
         items: impl IntoIterator<Item = T>,
-        work: impl AsyncFn(T) -> Result<R, Error>,
-    ) -> Result<Vec<R>, Error> {
+        work: impl AsyncFn(T) -> Result<R, Failure>,
+    ) -> Result<Vec<R>, Failure> {
         self.in_waves(label, vec![items.into_iter().collect()], work).await
     }
 
@@ -36,8 +36,8 @@ impl Workers {
         self,
         label: &'static str,
         waves: Vec<Vec<T>>,
-        work: impl AsyncFn(T) -> Result<R, Error>,
-    ) -> Result<Vec<R>, Error> {
+        work: impl AsyncFn(T) -> Result<R, Failure>,
+    ) -> Result<Vec<R>, Failure> {
         let advance = self.reporter.progress(label, waves.iter().flatten().count());
         let failure = OnceCell::new();
         let mut results = Vec::new();

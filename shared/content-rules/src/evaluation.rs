@@ -100,13 +100,15 @@ fn finding_without_verdict(undecided: Undecided, steps: u64) -> Finding {
     })
 }
 
-fn violation(rule: &ContentRule, Finding { path, message }: Finding) -> Violation {
+fn violation(rule: &ContentRule, Finding { path, message, check }: Finding) -> Violation {
     Violation {
         rule: rule.name.clone(),
         rule_type: rule.rule_type,
         severity: rule.severity,
         path,
         message,
+        check,
+        advice: None,
         is_overridden: false,
     }
 }
@@ -122,7 +124,7 @@ fn conclude_lint(rule: &ContentRule, selection: &LintSelection, input: RuleInput
                 violation.is_overridden = true;
             }
         } else if let Some(last) = violations.last_mut() {
-            last.message = format!("{}; {}", last.message, selection.way_forward());
+            last.advice = Some(selection.way_forward());
         }
     }
 

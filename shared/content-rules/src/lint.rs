@@ -63,9 +63,9 @@ impl LintSelection {
     /// Returns the advice that tells a user how to get an intended change past this rule.
     pub(crate) fn way_forward(&self) -> &'static str {
         if self.allows_force {
-            "if this is intended, force it with `register --force`, an `accept` entry for `push`, or force=true; that also skips the compatibility check"
+            "force it with `register --force`, an `accept` entry for `push`, or force=true; that also skips the compatibility check"
         } else {
-            "if this is intended, an operator can set allow_force in the rule's config, which lets a forced version pass; forcing also skips the compatibility check"
+            "an operator can set allow_force in the rule's config, which lets a forced version pass; forcing also skips the compatibility check"
         }
     }
 
@@ -123,7 +123,7 @@ impl ReviewedChange {
             NO_VERSION => format!("{sentence} ({DATA_LOSS_RULE})"),
             version => format!("{sentence} ({DATA_LOSS_RULE}, compared with version {version})"),
         };
-        Finding::at(&loss.path(), message)
+        Finding { check: Some(DATA_LOSS_RULE), ..Finding::at(&loss.path(), message) }
     }
 
     fn describe_lint(&self, lint: &Lint) -> Finding {
@@ -131,7 +131,8 @@ impl ReviewedChange {
         if lint.earlier.is_some() && self.is_hidden {
             return without_details(name);
         }
-        Finding::at(&lint.path, format!("{} ({name})", shortened(&lint.message)))
+        let message = format!("{} ({name})", shortened(&lint.message));
+        Finding { check: Some(name), ..Finding::at(&lint.path, message) }
     }
 }
 

@@ -51,7 +51,7 @@ fn field(Entry { name, path, is_top_level, declared }: &Entry, language: SchemaT
     let is_required = match language {
         SchemaType::Avro => !has_default,
         SchemaType::Json => declared.attributes.contains_key("required"),
-        SchemaType::Protobuf => declared.cardinality() == Cardinality::Required,
+        SchemaType::Protobuf => declared.cardinality == Cardinality::Required,
     };
     without_nulls(json!({
         "name": name,

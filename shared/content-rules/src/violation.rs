@@ -22,6 +22,10 @@ pub struct Violation {
     pub path: Option<String>,
     /// A sentence for the user that says how the schema breaks the rule.
     pub message: String,
+    /// The check of a `Lint` rule that is broken, if the caller may see its details.
+    pub check: Option<&'static str>,
+    /// How to register an intended change anyway. Only the last violation of a `Lint` rule has it.
+    pub advice: Option<&'static str>,
     /// Whether the violation was lowered from an error to a warning because the registration was forced.
     pub is_overridden: bool,
 }
@@ -32,9 +36,11 @@ impl Violation {
         self.severity == Severity::Error
     }
 
-    /// Formats the violation as `path: message`, without the rule's name. Without a path, it is just the message.
+    /// Formats the violation as `path: message` with its advice, without the rule's name.
     pub fn without_rule(&self) -> String {
-        self.path.as_ref().map_or_else(|| self.message.clone(), |path| format!("{path}: {}", self.message))
+        let path = self.path.as_ref().map(|path| format!("{path}: ")).unwrap_or_default();
+        let advice = self.advice.map(|advice| format!("; if this is intended, {advice}")).unwrap_or_default();
+        format!("{path}{}{advice}", self.message)
     }
 }
 
@@ -49,15 +55,16 @@ impl fmt::Display for Violation {
 pub(crate) struct Finding {
     pub(crate) path: Option<String>,
     pub(crate) message: String,
+    pub(crate) check: Option<&'static str>,
 }
 
 impl Finding {
     pub(crate) fn whole(message: impl Into<String>) -> Self {
-        Self { path: None, message: message.into() }
+        Self { path: None, message: message.into(), check: None }
     }
 
     pub(crate) fn at(path: &str, message: String) -> Self {
-        Self { path: (!path.is_empty()).then(|| shortened(path)), message }
+        Self { path: (!path.is_empty()).then(|| shortened(path)), message, check: None }
     }
 }
 

@@ -43,29 +43,17 @@ pub enum AcceptForm {
 }
 
 impl AcceptForm {
-    /// Returns the advice "add to `accept` in registrar.toml, with your reason: …", whose first line ends with
-    /// `entries` as inline TOML tables. Unless the form is `List`, further lines repeat the entries in a form that can
+    /// Returns the advice to add `entries` to `accept` in `registrar.toml`. It ends with the entries, in a form that can
     /// be pasted into that file.
-    ///
-    /// Scripts extract the entries from the end of the first line, or by searching for `{file`. So the further lines
-    /// have spaces inside their braces, and do not match.
     pub fn instruction(self, entries: &[AcceptEntry]) -> String {
-        let each =
-            |spell: fn([String; 3]) -> String| entries.iter().map(|entry| spell(entry.keys(""))).collect::<Vec<_>>();
         let to_paste = match self {
-            Self::List => String::new(),
-            Self::Absent => {
-                let items = each(|keys| format!("{{ {} }}", keys.join(", ")));
-                format!(
-                    "\nregistrar.toml has no such list yet, so put this at its top: accept = [{}]",
-                    items.join(", ")
-                )
-            }
+            Self::List => format!(": {}", AcceptEntry::join(entries)),
+            Self::Absent => format!("; put this at its top: accept = [{}]", AcceptEntry::join(entries)),
             Self::Tables => {
-                let tables = each(|keys| format!("[[accept]]\n{}", keys.join("\n")));
-                format!("\nregistrar.toml writes entries as tables, so put this at its end:\n{}", tables.join("\n"))
+                let table = |entry: &AcceptEntry| format!("\n[[accept]]\n{}", entry.keys("").join("\n"));
+                format!("; put this at its end:{}", entries.iter().map(table).collect::<String>())
             }
         };
-        format!("add to `accept` in registrar.toml, with your reason: {}{to_paste}", AcceptEntry::join(entries))
+        format!("add to `accept` in registrar.toml, with your reason{to_paste}")
     }
 }

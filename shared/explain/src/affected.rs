@@ -4,7 +4,7 @@
 use crate::browse::{ImportingSubject, by_subject, importers_call, read_list_if_offered};
 use crate::registry::{Registry, users_of, visible};
 use registrar_api::{SchemaString, SubjectUsage, VersionUsage};
-use registrar_client::{calls, usage_details, view};
+use registrar_client::{calls, view, whole_usage};
 use registrar_formats::{ProtobufRules, Schema, compatibility_with};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
@@ -138,14 +138,13 @@ pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schem
     let config = visible(registry, view::config_in_force(subject)).await?.unwrap_or_default();
     let policy = config.checks().policy;
 
-    let details = usage_details(registry, subject, None).await?;
+    let usage = whole_usage(registry, subject, None).await?;
     let now_millis =
         SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX);
-    let recent_versions: Vec<_> = details
-        .usage
+    let recent_versions: Vec<_> = usage
         .recently_fetched(now_millis)
         .into_iter()
-        .map(|used| (used.version, describe_recent_users(used, now_millis, details.hidden_users_clause())))
+        .map(|used| (used.version, describe_recent_users(used, now_millis, usage.hidden_users_clause())))
         .collect();
     if recent_versions.len() > MAX_NAMED {
         sentences.push(format!("Only {MAX_NAMED} of the {} versions in use were compared.", recent_versions.len()));

@@ -8,9 +8,7 @@ use crate::fix::{Fix, FixCaveat, diffs, join_clauses, remove_repeats};
 use crate::planned_edit::{AllowedEdits, EditKind, EditSummary, PlannedEdit};
 use crate::rename::Rename;
 use crate::request::AdviceRequest;
-use registrar_formats::review::{
-    Cause, Direction, Edit, Site, causes, causes_in_history, links, losses, lost_defaults, outline,
-};
+use registrar_formats::review::{Cause, Direction, Edit, Site, causes, links, losses, lost_defaults, outline};
 use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatibility_within};
 use registrar_model::Level;
 use std::collections::{BTreeSet, HashSet};
@@ -157,7 +155,7 @@ impl<'a> FixSearch<'a> {
                     continue;
                 }
 
-                let pair_causes = causes_in_history(
+                let pair_causes = causes(
                     (schema, &new.references),
                     (&old.schema, &old.references),
                     (age > 0).then_some(&earlier[0].schema),
@@ -268,7 +266,7 @@ impl<'a> FixSearch<'a> {
         };
         // Where a change remains, the field allows a value that the latest version cannot read.
         let edited = (&draft.schema, self.question.new.references.as_slice());
-        let remaining = causes(edited, latest.parts(), Direction::Forward, &differences, &mut self.budget).breaks;
+        let remaining = causes(edited, latest.parts(), None, Direction::Forward, &differences, &mut self.budget).breaks;
         let sites: HashSet<_> = remaining.iter().map(|cause| &cause.site).collect();
         widened.any(|planned_edit| !sites.contains(&planned_edit.site))
     }

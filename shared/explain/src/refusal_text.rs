@@ -1,12 +1,12 @@
 //! Shortens the errors in which Confluent's API quotes a whole invalid or incompatible schema, so that they begin with
 //! the cause.
 
-use registrar_client::{Error, without_quoted_schema};
+use registrar_client::{Failure, without_quoted_schema};
 
 /// Rewrites a registry's error about an invalid or incompatible schema, so that it begins with the cause, and no longer
 /// quotes the whole schema.
-pub fn cause_first(refusal: impl Into<Error>) -> Error {
-    let Error { kind, message } = refusal.into();
+pub fn cause_first(refusal: impl Into<Failure>) -> Failure {
+    let Failure { kind, message } = refusal.into();
     let message = without_quoted_schema(&message);
     let invalid = message.split_once("Invalid schema").and_then(|(status, rest)| {
         let (_, outer) = rest.split_once(", details: ")?;
@@ -21,5 +21,5 @@ pub fn cause_first(refusal: impl Into<Error>) -> Error {
         let causes = details[..end.unwrap_or(details.len())].trim_matches(['[', ']', ',', ' ']);
         Some(format!("{causes} ({head})"))
     };
-    Error { kind, message: invalid.or_else(incompatible).unwrap_or(message) }
+    Failure { kind, message: invalid.or_else(incompatible).unwrap_or(message) }
 }

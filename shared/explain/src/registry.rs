@@ -3,7 +3,7 @@
 
 use registrar_api::SchemaString;
 use registrar_client::view::Absence;
-use registrar_client::{Call, Error, Transport, TypedClient, calls};
+use registrar_client::{Call, Failure, RegistryClient, Transport, calls};
 use registrar_formats::{Schema, SchemaType, Strictness, parse};
 use registrar_model::{ContextName, Subject};
 use serde::de::DeserializeOwned;
@@ -22,8 +22,8 @@ pub trait Registry: Transport<Error: Send> {
     ) -> impl Future<Output = Result<Schema, Self::Error>> + Send;
 }
 
-impl Registry for TypedClient<'_> {
-    async fn parse(&self, subject: &Subject, schema: SchemaString<'static>) -> Result<Schema, Error> {
+impl Registry for RegistryClient {
+    async fn parse(&self, subject: &Subject, schema: SchemaString<'static>) -> Result<Schema, Failure> {
         let schema_type = SchemaType::parse(&schema.schema_type).ok_or("a schema has an unknown type")?;
         let references = self.referenced_texts(Some(&subject.to_string()), schema.references).await?;
         Ok(parse(schema_type, &schema.schema, &references, Strictness::Existing).map_err(|error| error.to_string())?)

@@ -3,7 +3,7 @@
 
 use crate::clients::fresh;
 use futures_util::future::LocalBoxFuture;
-use registrar_client::{Error, ErrorKind};
+use registrar_client::{ErrorKind, Failure};
 use registrar_model::Subject;
 use registrar_store::{Store, StoreError};
 use registrar_transfer::{CopyChecksums, MarkStore};
@@ -17,12 +17,12 @@ pub(crate) struct TableMarks<'a> {
 }
 
 /// Turns a failure of this registry's own database into a transient error, so that the exporter tries again later.
-pub(crate) fn unavailable(error: impl Into<StoreError>) -> Error {
+pub(crate) fn unavailable(error: impl Into<StoreError>) -> Failure {
     ErrorKind::Unavailable.because(format!("the table of this registry: {}", error.into()))
 }
 
 impl MarkStore for TableMarks<'_> {
-    fn load<'a>(&'a self, subject: &'a Subject) -> LocalBoxFuture<'a, Result<CopyChecksums, Error>> {
+    fn load<'a>(&'a self, subject: &'a Subject) -> LocalBoxFuture<'a, Result<CopyChecksums, Failure>> {
         Box::pin(async {
             fresh(self.store).export_marks(self.instance, &self.place, subject).await.map_err(unavailable)
         })
@@ -33,7 +33,7 @@ impl MarkStore for TableMarks<'_> {
         subject: &'a Subject,
         old: &'a CopyChecksums,
         new: &'a CopyChecksums,
-    ) -> LocalBoxFuture<'a, Result<(), Error>> {
+    ) -> LocalBoxFuture<'a, Result<(), Failure>> {
         Box::pin(async {
             fresh(self.store)
                 .save_export_marks(self.instance, &self.place, subject, old, new)

@@ -5,7 +5,7 @@ use crate::clients::fresh;
 use crate::marks::{TableMarks, unavailable};
 use crate::naming::SubjectMapping;
 use http::Method;
-use registrar_client::{Call, Error, ErrorKind, Transport, calls, next_query};
+use registrar_client::{Call, ErrorKind, Failure, Transport, calls, next_query};
 use registrar_model::ChangeKind;
 use registrar_model::Subject;
 use registrar_store::{Effect, ExporterProgress, ExporterScan, FeedCursor, FeedError, StoreError};
@@ -41,7 +41,7 @@ pub(crate) struct ExportStep<'a> {
 }
 
 impl ExportStep<'_> {
-    pub(crate) async fn make(&self, progress: &mut ExporterProgress) -> Result<(), Error> {
+    pub(crate) async fn make(&self, progress: &mut ExporterProgress) -> Result<(), Failure> {
         let Some(cursor) = FeedCursor::parse(&progress.cursor) else { return self.begin(None, progress).await };
         let subjects = match progress.scan.clone() {
             Some(ExporterScan::Subjects(query)) => self.listed(&query, progress).await?,
@@ -70,7 +70,7 @@ impl ExportStep<'_> {
 
     /// Begins to compare all selected subjects with the destination. The position in the feed is taken first, so that
     /// changes which are made during the comparison are read from the feed afterwards.
-    async fn begin(&self, gone: Option<FeedCursor>, progress: &mut ExporterProgress) -> Result<(), Error> {
+    async fn begin(&self, gone: Option<FeedCursor>, progress: &mut ExporterProgress) -> Result<(), Failure> {
         let head = fresh(self.marks.store).feed().await.map_err(unavailable)?;
         if !head.is_on {
             return Err(FEED_IS_OFF.into());
@@ -86,14 +86,14 @@ impl ExportStep<'_> {
     }
 
     /// Sends one request to the destination, so that a wrong address or secret shows even before anything is copied.
-    async fn probe(&self) -> Result<(), Error> {
+    async fn probe(&self) -> Result<(), Failure> {
         self.destination.call(calls::subjects().with("limit", 1)).await.map(drop)
     }
 
     /// Records which of the copied versions and configurations these events of the change feed have deleted or
     /// replaced. That must happen before the feed's cursor moves on, since a conflict can delay the delete at the
     /// destination for any time.
-    async fn note_endings(&self, effects: &[Effect]) -> Result<(), Error> {
+    async fn note_endings(&self, effects: &[Effect]) -> Result<(), Failure> {
         for Effect { subject, outcome, version, .. } in effects {
             if let Some(ending) = DeleteEvent::of(outcome, version.map(|(number, _)| number.get())) {
                 let old = self.marks.load(subject).await?;
@@ -105,7 +105,7 @@ impl ExportStep<'_> {
         Ok(())
     }
 
-    async fn follow_keys(&self, effects: &[Effect]) -> Result<(), Error> {
+    async fn follow_keys(&self, effects: &[Effect]) -> Result<(), Failure> {
         let of_keys: Vec<_> =
             effects.iter().filter(|effect| effect.kind().is_some_and(ChangeKind::is_of_key_registry)).collect();
         if of_keys.is_empty() || !self.copies_keys {
@@ -122,14 +122,14 @@ impl ExportStep<'_> {
         self.copy_keys(&|subject| of_keys.iter().any(|effect| effect.subject == *subject)).await
     }
 
-    async fn copy_keys(&self, is_due: &dyn Fn(&Subject) -> bool) -> Result<(), Error> {
+    async fn copy_keys(&self, is_due: &dyn Fn(&Subject) -> bool) -> Result<(), Failure> {
         let rename =
             |subject: &Subject| (self.naming.selects(subject) && is_due(subject)).then(|| self.naming.renamed(subject));
         let conflicts = copy_keys(&self.source, &self.destination, &rename).await?;
         conflicts.first().map_or(Ok(()), |conflict| Err(conflict.to_string().into()))
     }
 
-    async fn listed(&self, query: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Error> {
+    async fn listed(&self, query: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Failure> {
         if query.is_empty() {
             self.probe().await?;
             if self.copies_keys {
@@ -150,7 +150,7 @@ impl ExportStep<'_> {
     /// Reads the next batch of the subjects that the exporter has copied before, and returns those that the scan of its
     /// selected subjects has missed: permanently deleted ones, and unselected ones that a selected subject refers to. A
     /// subject that is neither selected nor referred to is forgotten, so that its copy stays as it is.
-    async fn vanished(&self, after: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Error> {
+    async fn vanished(&self, after: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Failure> {
         let store = || fresh(self.marks.store);
         let (copied, next) = store().exported_subjects(self.marks.instance, after, BATCH).await.map_err(unavailable)?;
         progress.scan = next.map(ExporterScan::Copied);
@@ -199,7 +199,7 @@ impl ExportStep<'_> {
 
     /// Returns the changed subjects that the exporter must copy: those that it selects, and those that it has copied
     /// before, for example because another refers to them.
-    async fn relevant(&self, changed: BTreeSet<Subject>) -> Result<BTreeSet<Subject>, Error> {
+    async fn relevant(&self, changed: BTreeSet<Subject>) -> Result<BTreeSet<Subject>, Failure> {
         let mut subjects = BTreeSet::new();
         for subject in changed.into_iter().filter(|subject| !subject.is_context()) {
             if self.naming.selects(&subject) || !self.marks.load(&subject).await?.is_empty() {
@@ -209,7 +209,7 @@ impl ExportStep<'_> {
         Ok(subjects)
     }
 
-    async fn copy_new(&self, subjects: BTreeSet<Subject>, progress: &mut ExporterProgress) -> Result<(), Error> {
+    async fn copy_new(&self, subjects: BTreeSet<Subject>, progress: &mut ExporterProgress) -> Result<(), Failure> {
         let conflicts = self.copy(&subjects, progress).await?;
         let mut waiting: BTreeSet<_> = progress.waiting.iter().map(|name| Subject::parse(name)).collect();
         waiting.retain(|subject| !subjects.contains(subject));
@@ -224,7 +224,7 @@ impl ExportStep<'_> {
     /// Tries again to copy the subjects that were in conflict, and fails after `STRIKES` attempts without progress.
     /// Subjects that depend on each other succeed only together, and one that the destination refuses fails its whole
     /// batch. So the attempts take turns in trying them together and alone.
-    async fn retry_waiting(&self, progress: &mut ExporterProgress) -> Result<(), Error> {
+    async fn retry_waiting(&self, progress: &mut ExporterProgress) -> Result<(), Failure> {
         let waiting: Vec<_> = progress.waiting.iter().map(|name| Subject::parse(name)).collect();
         let mut conflicts = Conflicts::new();
         for subjects in waiting.chunks(if progress.strikes.is_multiple_of(2) { BATCH } else { 1 }) {
@@ -239,7 +239,7 @@ impl ExportStep<'_> {
     /// Copies the subjects to the destination, and returns those that could not be copied, each with the reason. If the
     /// whole copy fails, it returns all of them. A transient failure or a denial is an error instead, since it would be
     /// the same for any subject.
-    async fn copy(&self, subjects: &BTreeSet<Subject>, progress: &mut ExporterProgress) -> Result<Conflicts, Error> {
+    async fn copy(&self, subjects: &BTreeSet<Subject>, progress: &mut ExporterProgress) -> Result<Conflicts, Failure> {
         let rename = &|subject: &Subject| self.naming.renamed(subject);
         let copy = SubjectCopy {
             source: &self.source,
@@ -264,7 +264,7 @@ impl ExportStep<'_> {
     }
 }
 
-fn reason(conflicts: &Conflicts, count: usize) -> Error {
+fn reason(conflicts: &Conflicts, count: usize) -> Failure {
     let first: Vec<_> = conflicts.values().take(3).map(String::as_str).collect();
     let others = if count > first.len() { format!("; {count} subjects are not copied") } else { String::new() };
     ErrorKind::Conflict.because(first.join("; ") + &others)

@@ -5,7 +5,7 @@ use crate::clients::{self, CachedDestination, fresh};
 use crate::marks::TableMarks;
 use crate::naming::SubjectMapping;
 use crate::step::ExportStep;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_delivery::Lease;
 use registrar_net::HttpsClient;
 use registrar_registry::{EXPORTER_URL, Registry};
@@ -112,7 +112,7 @@ impl WorkerContext {
         Ok(true)
     }
 
-    fn prepare(&self, exporter: &ExporterItem, destination: &CachedDestination) -> Result<ExportStep<'_>, Error> {
+    fn prepare(&self, exporter: &ExporterItem, destination: &CachedDestination) -> Result<ExportStep<'_>, Failure> {
         let naming = SubjectMapping::of(exporter, &self.cluster_id)?;
         let place = format!("{} {}", exporter.setting(EXPORTER_URL).unwrap_or_default(), naming.fingerprint());
         Ok(ExportStep {
@@ -130,7 +130,7 @@ impl WorkerContext {
     async fn run_step(
         &self,
         exporter: &ExporterItem,
-        step: &Result<ExportStep<'_>, Error>,
+        step: &Result<ExportStep<'_>, Failure>,
         stored: ExporterProgress,
     ) -> ExporterProgress {
         let before = progress_for_current_run(exporter, stored);
@@ -149,7 +149,7 @@ impl WorkerContext {
 /// failure pauses the exporter.
 fn settled(
     name: &str,
-    outcome: Result<(), Error>,
+    outcome: Result<(), Failure>,
     before: ExporterProgress,
     after: ExporterProgress,
     now: u64,

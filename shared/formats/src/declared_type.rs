@@ -1,31 +1,11 @@
-//! Typed accessors for the parts of a type's or field's declaration that are held as text, such as
-//! [`Declaration::kind`]. Released versions expose them as text, and the struct can gain no field, so only this file
-//! knows their format.
+//! Questions about a declared type, such as which names it has and whether it agrees with another.
 
 use crate::outline::{Declaration, TypeOutline};
-use std::collections::BTreeSet;
 
-/// The separator with which the options, or the reservations, of a Protobuf declaration are joined into one text.
-pub(crate) const LIST_SEPARATOR: &str = ", ";
 /// The characters that separate the names in the printed type of a field, as in `map<string, Item>`.
 const SEPARATORS: [char; 6] = [' ', ',', '<', '>', '(', ')'];
-/// The key in `Declaration::attributes` under which a Protobuf field lists the constants of its enum.
-const CONSTANTS: &str = "constants";
 /// The type names that `Declaration::kind` can have in JSON Schema. Any other kind is a list of types or a `$ref`.
 const JSON_KINDS: [&str; 9] = ["any", "array", "boolean", "integer", "nothing", "null", "number", "object", "string"];
-
-/// How many values a Protobuf field has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display)]
-#[strum(serialize_all = "lowercase")]
-#[non_exhaustive]
-pub enum Cardinality {
-    /// The field has at most one value.
-    Single,
-    /// The field has exactly one value.
-    Required,
-    /// The field has any number of values, as in a list or map.
-    Repeated,
-}
 
 /// The kind of a definition in a schema, such as a record, an enum or a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString)]
@@ -60,16 +40,6 @@ impl TypeOutline {
 }
 
 impl Declaration {
-    /// The cardinality of a Protobuf field. Every other declaration is [`Cardinality::Single`].
-    pub fn cardinality(&self) -> Cardinality {
-        match self.kind.split_once(' ') {
-            Some(("required", _)) => Cardinality::Required,
-            Some(("repeated", _)) => Cardinality::Repeated,
-            _ if self.number.is_some() && self.kind.starts_with("map<") => Cardinality::Repeated,
-            _ => Cardinality::Single,
-        }
-    }
-
     /// Returns the declared type without a Protobuf label, such as `string` for `repeated string`.
     pub(crate) fn unlabelled_type(&self) -> &str {
         match self.kind.split_once(' ') {
@@ -97,25 +67,15 @@ impl Declaration {
         if JSON_KINDS.contains(&self.kind.as_str()) || self.kind.starts_with('[') { None } else { Some(&self.kind) }
     }
 
-    /// Stores the names and numbers of the constants of a Protobuf field's enum.
-    pub(crate) fn set_enum_constants(&mut self, constants: &[(String, i32)]) {
-        let printed: Vec<_> = constants.iter().map(|(name, number)| format!("{name}={number}")).collect();
-        self.attributes.insert(CONSTANTS.to_owned(), printed.join(" "));
-    }
-
     /// Whether this Protobuf field's enum has every constant of the enum of the field `other`, by name and number. It
-    /// is false unless `set_enum_constants` has been called for both fields.
+    /// is false unless both fields are of a resolved outline.
     pub(crate) fn has_enum_constants_of(&self, other: &Self) -> bool {
-        let (Some(own), Some(others)) = (self.attributes.get(CONSTANTS), other.attributes.get(CONSTANTS)) else {
-            return false;
-        };
-        let own: BTreeSet<_> = own.split(' ').collect();
-        others.split(' ').all(|constant| own.contains(constant))
+        matches!((&self.enum_constants, &other.enum_constants), (Some(own), Some(others)) if own.is_superset(others))
     }
 
     /// Returns the option `idempotency_level` of a Protobuf `rpc`, with its value.
     pub(crate) fn idempotency_option(&self) -> Option<&str> {
-        self.attributes.get("options")?.split(LIST_SEPARATOR).find(|option| option.starts_with("idempotency_level"))
+        self.options.iter().map(String::as_str).find(|option| option.starts_with("idempotency_level"))
     }
 
     /// Whether two Protobuf declarations have the same type, apart from labels such as `repeated`. Two type names agree

@@ -1,6 +1,6 @@
 //! `Outline`, a schema as flat lists of types and fields, in the same shape for Avro, Protobuf and JSON Schema.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use registrar_model::SchemaType;
@@ -47,8 +47,28 @@ pub struct Declaration {
     pub aliases: Vec<String>,
     /// The other attributes of the type or field, such as `default`, `doc` and `options`, as texts by their names.
     pub attributes: BTreeMap<String, String>,
+    /// How many values a Protobuf field has. Every other declaration has [`Cardinality::Single`].
+    pub cardinality: Cardinality,
+    /// The options of a Protobuf declaration, each as `name = value`.
+    pub options: Vec<String>,
+    /// The names and numbers of the constants of a Protobuf field's enum. Only a resolved outline has them.
+    pub enum_constants: Option<BTreeSet<(String, i32)>>,
     /// The type, nullability, documentation and tags, in one form for all schema languages.
     pub facts: Facts,
+}
+
+/// How many values a Protobuf field has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+#[non_exhaustive]
+pub enum Cardinality {
+    /// The field has at most one value.
+    #[default]
+    Single,
+    /// The field has exactly one value.
+    Required,
+    /// The field has any number of values, as in a list or map.
+    Repeated,
 }
 
 /// The attributes of a type or a field in a form that Avro, Protobuf and JSON Schema share, such as its plain type.

@@ -1,7 +1,7 @@
 //! Reads files with secrets and certificates, refuses secret files with unsafe permissions, and detects when a file has
 //! changed.
 
-use registrar_text::{Comments, MAX_BYTES, explain_denial, how_to_protect};
+use registrar_text::{MAX_BYTES, explain_denial, how_to_protect};
 use std::fs::{File, Metadata};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -24,7 +24,7 @@ pub fn read_secret_text(path: &Path) -> Result<String, String> {
 }
 
 fn text_of(path: &Path, bytes: &[u8]) -> Result<String, String> {
-    registrar_text::decode(bytes, Comments::Hash).map_err(|error| format!("cannot read {}: {error}", path.display()))
+    registrar_text::decode(bytes).map_err(|error| format!("cannot read {}: {error}", path.display()))
 }
 
 /// Reads a file of encryption keys or of webhooks, and fails if the group or others may write it. Such a file grants no
@@ -62,7 +62,7 @@ fn mode_of(metadata: &Metadata) -> u32 {
 }
 
 pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>, String> {
-    registrar_text::read(path, Comments::Hash, MAX_BYTES)
+    registrar_text::read(path, MAX_BYTES)
         .map(String::into_bytes)
         .map_err(|error| format!("cannot read {}: {error}", path.display()))
 }

@@ -9,11 +9,9 @@
 
 mod client;
 mod registry;
-#[cfg(test)]
-mod released_test;
 mod threads;
 
 pub use registrar_api as api;
-pub use registrar_client::{Call, Error, ErrorKind, Exit, Failure, RegistryClient, Transport, calls};
+pub use registrar_client::{Call, ErrorKind, Exit, Failure, RegistryClient, Transport, calls};
 pub use registry::LocalRegistry;
 pub use serde_json::json;

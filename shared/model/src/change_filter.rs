@@ -32,7 +32,6 @@ impl SubjectPattern {
     }
 
     /// Returns why the pattern, as it is spelled, cannot match the subjects that were meant, or `None` if it can.
-    #[doc(hidden)]
     pub fn spelling_fault(&self) -> Option<&'static str> {
         // A prefix is judged by a name that it matches. It may end within the context.
         let example = match &self.names {

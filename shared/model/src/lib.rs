@@ -31,7 +31,6 @@ pub use change_kind::{ChangeKind, OUTCOMES};
 pub use config::{Config, ConfigUpdate, Update};
 pub use content::{Reference, SchemaContent, SchemaType};
 pub use content_rule::{ContentRule, ContentRuleName, ContentRuleType, Severity, SubjectGlob};
-#[doc(hidden)]
 pub use exporter_pattern::ExporterPattern;
 pub use hash::{Guid, Sha256Hash};
 pub use id_range::IdRange;

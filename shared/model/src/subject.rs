@@ -19,14 +19,12 @@ pub struct ContextName(Cow<'static, str>);
 
 impl ContextName {
     /// The scratch context of one run of `registrar doctor --write`.
-    #[doc(hidden)]
     pub fn of_doctor(random: u64) -> Self {
         Self(format!("{DOCTOR_PREFIX}{:012x}", random >> 16).into())
     }
 
     /// Whether this is a scratch context of `registrar doctor`: `.doctor-` and 12 hex digits. A user's `.doctor-visits`
     /// does not count.
-    #[doc(hidden)]
     pub fn is_of_doctor(&self) -> bool {
         let is_random = |digits: &str| digits.len() == 12 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
         self.0.strip_prefix(DOCTOR_PREFIX).is_some_and(is_random)
@@ -147,7 +145,6 @@ impl Subject {
 
     /// Returns why `text` looks like a misspelled subject, which would not match the name that the registry prints.
     /// Returns `None` if it is spelled well.
-    #[doc(hidden)]
     pub fn spelling_fault(text: &str) -> Option<&'static str> {
         let subject = Self::parse(text);
         let resembles_context = text.strip_prefix([':', '.']).is_some_and(|rest| rest.contains(':'));

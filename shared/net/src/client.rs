@@ -58,7 +58,6 @@ impl ClientOptions {
 pub struct ViaProxy(pub String);
 
 /// An extension of a request, through which its sender sees that the response is arriving. Clones share their count.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 pub struct ResponseProgress(Arc<AtomicU64>);
 
@@ -104,14 +103,12 @@ impl HttpsClient {
     }
 
     /// Sets the name of the setting that gives this client its CA certificates, if that is not `--ca-file`.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_ca_setting(self, ca_setting: &'static str) -> Self {
         Self { ca_setting, ..self }
     }
 
     /// Returns why a request of this client got no response. For a refused certificate, it names the remedy.
-    #[doc(hidden)]
     pub fn explain(&self, failure: &NoResponse) -> String {
         match failure.cause {
             Cause::Certificate(_) => format!("{failure}; {} names the CA certificates to trust", self.ca_setting),
@@ -121,14 +118,12 @@ impl HttpsClient {
 
     /// Returns a client with these settings and its own connections, which it keeps after a lost response. It serves a
     /// caller that decides by itself when all connections are replaced.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_unmanaged_pool(&self) -> Self {
         Self { pool: new_pool(&self.connector), reconnects_after_loss: false, ..self.clone() }
     }
 
     /// Makes the next request open a new connection.
-    #[doc(hidden)]
     pub fn reconnect(&self) {
         self.pool.reconnect();
     }

@@ -8,7 +8,6 @@ mod aws_endpoint;
 mod client;
 mod connector;
 mod error;
-#[doc(hidden)]
 pub mod pool;
 mod proxy;
 mod retry_after;

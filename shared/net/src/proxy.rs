@@ -67,7 +67,6 @@ impl Proxies {
 
     /// Returns a description of this URL's proxy for a message, or `None` if the URL is reached directly. If the
     /// proxy's variable or the URL's port is invalid, the text says that instead.
-    #[doc(hidden)]
     pub fn name_for(&self, url: &Uri) -> Option<String> {
         Some(self.of(url).transpose()?.map_or_else(str::to_owned, Proxy::to_string))
     }

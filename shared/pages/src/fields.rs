@@ -6,7 +6,6 @@ use futures_util::stream;
 use http::header::CONTENT_TYPE;
 use http::{HeaderMap, StatusCode};
 use registrar_model::{ContextName, MAX_NAME_BYTES, Subject};
-use registrar_text::Comments;
 use std::convert::Infallible;
 use std::str::FromStr;
 
@@ -59,11 +58,8 @@ impl FormFields {
             if let Some(file) = part.file_name() {
                 fields.add("filename", file)?;
             }
-            let is_protobuf =
-                part.file_name().and_then(|file| file.rsplit_once('.')).is_some_and(|(_, end)| end == "proto");
-            let comments = if is_protobuf { Comments::Slashes } else { Comments::None };
             let bytes = part.bytes().await.map_err(broken)?;
-            let text = registrar_text::decode(&bytes, comments);
+            let text = registrar_text::decode(&bytes);
             let text = text.map_err(|error| PageError::invalid(format!("The file is not text in UTF-8: {error}.")))?;
             fields.add(&name, &text)?;
         }

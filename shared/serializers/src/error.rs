@@ -10,7 +10,7 @@ use std::fmt;
 pub enum Error {
     /// A call of the registry has failed or was refused, or its client could not be set up. The inner error says
     /// whether another attempt may help.
-    Registry(registrar_client::Error),
+    Registry(registrar_client::Failure),
     /// The record has no valid schema id or guid in Confluent's wire format, in its prefix or its schema header.
     Frame(CodecError),
     /// The schema is invalid, or cannot be used with the chosen options. Holds the reason.
@@ -44,8 +44,8 @@ pub(crate) fn guarded<T, E: fmt::Display>(
     done.map_err(|_| kind("the library has panicked".to_owned()))?.map_err(|error| kind(error.to_string()))
 }
 
-impl From<registrar_client::Error> for Error {
-    fn from(error: registrar_client::Error) -> Self {
+impl From<registrar_client::Failure> for Error {
+    fn from(error: registrar_client::Failure) -> Self {
         Self::Registry(error)
     }
 }

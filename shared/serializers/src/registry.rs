@@ -3,7 +3,7 @@
 use crate::{Credentials, Error};
 use quick_cache::sync::Cache;
 use registrar_api::{SchemaReference, SchemaString};
-use registrar_client::{ErrorKind, RegistryClient, Remote, TypedClient, Whole};
+use registrar_client::{ErrorKind, RegistryClient, Remote, Whole};
 use registrar_codecs::{Codec, NamedText, SchemaKey};
 use registrar_model::{Guid, RuleMode, SchemaType};
 use registrar_net::{ClientOptions, HttpsClient, Trust};
@@ -50,8 +50,8 @@ impl Registry {
     }
 
     /// Returns the underlying client, for requests to the registry that the serializers do not make themselves.
-    pub fn client(&self) -> TypedClient<'_> {
-        (*self.client).borrow().typed()
+    pub fn client(&self) -> &RegistryClient {
+        (*self.client).borrow()
     }
 
     /// Creates an empty cache of schemas. If several tasks miss the same key, one fetches it and the others wait. A

@@ -4,7 +4,6 @@
 //! No message quotes a line of the file, which may hold a secret.
 
 use registrar_settings::{AnySetting, CommaEscape, Origin, Readers, SettingInfo, TomlForm, Values, declared, nearest};
-use registrar_text::Comments;
 use serde_json::Value;
 use std::path::Path;
 use toml::Spanned;
@@ -15,7 +14,7 @@ const MAX_BYTES: u64 = 10_000_000;
 /// Reads the configuration file, and adds a warning for each key that `serve` does not read. An error about a value
 /// names file, line and key.
 pub(crate) fn read(path: &Path, warnings: &mut Vec<String>) -> Result<Values, String> {
-    let text = registrar_text::read(path, Comments::Hash, MAX_BYTES);
+    let text = registrar_text::read(path, MAX_BYTES);
     let text = text.map_err(|error| format!("cannot read the configuration file {}: {error}", path.display()))?;
     ConfigFile { path, text: &text }.values(warnings)
 }

@@ -1,7 +1,6 @@
 //! The types that a setting can have, such as a boolean or a number. Each holds the setting's default, and parses its
 //! value from the text of an environment variable.
 
-use crate::uri;
 use std::fmt::Display;
 use std::str::FromStr;
 
@@ -167,7 +166,8 @@ impl Text {
     pub(crate) const FILE: Self = Self::new(TomlForm::Path, "a file");
     pub(crate) const URL: Self = Self::of("a URL");
     pub(crate) const ADDRESS: Self = Self { is_valid: is_address, ..Self::of("HOST:PORT") };
-    pub(crate) const URI_REFERENCE: Self = Self { is_valid: uri::is_reference, ..Self::of("a URI reference") };
+    pub(crate) const URI_REFERENCE: Self =
+        Self { is_valid: |text| fluent_uri::UriRef::parse(text).is_ok(), ..Self::of("a URI reference") };
 
     pub(crate) const fn of(values: &'static str) -> Self {
         Self::new(TomlForm::Text, values)

@@ -12,7 +12,6 @@ pub mod declared;
 mod kinds;
 mod setting;
 mod unknown;
-mod uri;
 mod values;
 
 pub use kinds::{Boolean, Choice, CommaEscape, Number, Parsed, SettingType, Text, TextOr, TomlForm};

@@ -1,47 +1,43 @@
 //! Decodes the bytes of a text file, or of one line, to a string, handling byte order marks, UTF-16 and line ends.
 
-use crate::comments::Comments;
-use crate::stream::TextStream;
-use std::io::{self, ErrorKind, Read};
+use encoding_rs::{DecoderResult, Encoding, UTF_8};
+use std::io::{self, ErrorKind};
 
 const MARK: char = '\u{feff}';
 const REMEDY: &str = "save the file as UTF-8";
 
 /// Decodes the bytes of a text file, which are UTF-8, or UTF-16 with a byte order mark. The result has no byte order
-/// mark, and `\n` as its line end. Bytes that are not UTF-8 are an error, except within `comments`.
-pub fn decode(bytes: &[u8], comments: Comments) -> io::Result<String> {
-    let bytes = match String::from_utf8(unmarked(bytes)?) {
-        Ok(text) => return Ok(with_line_feeds(text)),
-        Err(error) => error.into_bytes(),
-    };
-    let places = comments.find(&bytes);
-    let mut text = String::with_capacity(bytes.len());
-    let mut at = 0;
-    for chunk in bytes.utf8_chunks() {
-        text.push_str(chunk.valid());
-        at += chunk.valid().len();
-        for &byte in chunk.invalid() {
-            if !places.get(places.partition_point(|place| place.end <= at)).is_some_and(|place| place.contains(&at)) {
-                return Err(invalid(format!("line {}: {}", text.split('\n').count(), not_utf8(byte))));
-            }
-            text.push(char::from(byte));
-            at += 1;
-        }
+/// mark, and `\n` as its line end. Bytes that cannot be decoded are an error that names their line.
+pub fn decode(bytes: &[u8]) -> io::Result<String> {
+    check_start(bytes)?;
+
+    let mut decoder = UTF_8.new_decoder();
+    let capacity = decoder.max_utf8_buffer_length_without_replacement(bytes.len());
+    let mut text = String::with_capacity(capacity.ok_or(ErrorKind::FileTooLarge)?);
+    let (result, _) = decoder.decode_to_string_without_replacement(bytes, &mut text, true);
+
+    let mut text = with_line_feeds(text);
+    if result != DecoderResult::InputEmpty {
+        return Err(invalid(format!("line {}: {}", text.split('\n').count(), undecodable(decoder.encoding()))));
     }
-    Ok(with_line_feeds(text))
+    text.shrink_to_fit();
+    Ok(text)
 }
 
-/// Like [`decode`], but a text that is not UTF-8 is ISO 8859-1 throughout.
-pub(crate) fn decode_latin1(bytes: &[u8]) -> io::Result<String> {
-    let text = String::from_utf8(unmarked(bytes)?);
-    Ok(with_line_feeds(text.unwrap_or_else(|error| error.as_bytes().iter().copied().map(char::from).collect())))
+/// Decodes a text like [`decode`], but as ISO 8859-1 if it has no byte order mark and is not UTF-8.
+pub fn decode_latin1(bytes: &[u8]) -> io::Result<String> {
+    if Encoding::for_bom(bytes).is_some() || str::from_utf8(bytes).is_ok() {
+        return decode(bytes);
+    }
+    check_start(bytes)?;
+    Ok(with_line_feeds(encoding_rs::mem::decode_latin1(bytes).into_owned()))
 }
 
-/// Returns one line of a [`TextStream`] without its line end, and without the byte order mark that a line may begin
+/// Returns one line of a [`TextStream`](crate::TextStream) without its line end, and without the byte order mark that a line may begin
 /// with if files were concatenated.
 pub fn line(bytes: &[u8]) -> io::Result<&str> {
     check_start(bytes)?;
-    let text = str::from_utf8(bytes).map_err(|error| invalid(not_utf8(bytes[error.valid_up_to()])))?;
+    let text = str::from_utf8(bytes).map_err(|_| invalid(undecodable(UTF_8)))?;
     Ok(secret(text))
 }
 
@@ -53,31 +49,23 @@ pub fn secret(text: &str) -> &str {
 /// Trims the bytes of a key as [`secret`] trims a text. Bytes that are not text lose only one final line feed, since
 /// any byte may be a part of a binary key.
 pub fn secret_bytes(bytes: &[u8]) -> Vec<u8> {
-    let converted =
-        || unmarked(bytes).ok().filter(|plain| plain.is_ascii()).and_then(|plain| String::from_utf8(plain).ok());
+    let converted = || decode(bytes).ok().filter(|text| text.is_ascii());
     match String::from_utf8(bytes.to_vec()).ok().or_else(converted) {
         Some(text) => secret(&text).into(),
         None => bytes.strip_suffix(b"\n").unwrap_or(bytes).to_vec(),
     }
 }
 
-fn unmarked(bytes: &[u8]) -> io::Result<Vec<u8>> {
-    let mut plain = Vec::with_capacity(bytes.len());
-    TextStream::new(bytes).read_to_end(&mut plain)?;
-    check_start(&plain)?;
-    Ok(plain)
-}
-
-/// Fails if the first bytes show a ZIP or gzip file, or UTF-16 without a byte order mark. A parser would only report a
-/// wrong first character, which nobody can see.
+/// Fails if the first bytes show that a file is not text: it is a ZIP or gzip file, or has a NUL among its first
+/// characters. A parser would only report a wrong character, which nobody can see.
 pub fn check_start(bytes: &[u8]) -> io::Result<()> {
     let problem = match bytes {
-        [0, 1..=127, 0, 1..=127, ..] | [1..=127, 0, 1..=127, 0, ..] => "it looks like UTF-16 without a byte order mark",
-        [b'P', b'K', 3, 4, ..] => "it is a ZIP archive or an office document, not text",
-        [0x1f, 0x8b, ..] => return Err(invalid("it is compressed with gzip; unpack it".to_owned())),
+        [0, ..] | [_, 0, ..] | [0xff, 0xfe, 0, 0, ..] => format!("line 1: it has a NUL character; {REMEDY}"),
+        [b'P', b'K', 3, 4, ..] => format!("it is a ZIP archive or an office document, not text; {REMEDY} text"),
+        [0x1f, 0x8b, ..] => "it is compressed with gzip; unpack it".to_owned(),
         _ => return Ok(()),
     };
-    Err(invalid(format!("{problem}; {REMEDY} text")))
+    Err(invalid(problem))
 }
 
 fn with_line_feeds(mut text: String) -> String {
@@ -96,8 +84,8 @@ fn with_line_feeds(mut text: String) -> String {
     text
 }
 
-fn not_utf8(byte: u8) -> String {
-    format!("the byte 0x{byte:02X} is not UTF-8, perhaps Latin-1 or Windows-1252; {REMEDY}")
+pub(crate) fn undecodable(encoding: &'static Encoding) -> String {
+    format!("it has bytes that are not {}; {REMEDY}", encoding.name())
 }
 
 fn invalid(problem: String) -> io::Error {
@@ -116,32 +104,29 @@ mod tests {
         let big: Vec<u8> = marked.encode_utf16().flat_map(u16::to_be_bytes).collect();
         for form in [marked.as_bytes(), &little, &big, "ä 𝄞\rb\r".as_bytes(), "\u{feff}ä 𝄞\n\u{feff}b\n".as_bytes()]
         {
-            assert_eq!(decode(form, Comments::None).unwrap(), clean);
+            assert_eq!(decode(form).unwrap(), clean);
         }
     }
 
     #[test]
-    fn latin1_is_read_in_comments_only() {
-        assert_eq!(decode(b"a /* \xe4\n\xfc */ // \xa9", Comments::Slashes).unwrap(), "a /* ä\nü */ // ©");
-        assert_eq!(decode(b"a = 1 # it's \xe4\n", Comments::Hash).unwrap(), "a = 1 # it's ä\n");
-        let refused: [(&[u8], _); 4] = [
-            (b"// \xfc\n\"http://\xe4\"", Comments::Slashes),
-            (b"\na#\xe4", Comments::Hash),
-            (b"-- a\n\xe4", Comments::Dashes),
-            (b"\n# \xe4", Comments::None),
+    fn undecodable_bytes_are_refused_with_their_line() {
+        let refused: [(&[u8], _); 6] = [
+            (b"a\n// \xe4", "line 2: it has bytes that are not UTF-8"),
+            (b"\xef\xbf\xbd\r\r# \xe4", "line 3: it has bytes that are not UTF-8"),
+            (b"\xff\xfe\n\0\0\xd8a\0", "line 2: it has bytes that are not UTF-16LE"),
+            (b"\xff\xfea", "line 1: it has bytes that are not UTF-16LE"),
+            (b"{\0}\0", "line 1: it has a NUL character"),
+            (b"\xff\xfe\0\0a\0\0\0", "line 1: it has a NUL character"),
         ];
-        for (bytes, comments) in refused {
-            assert!(decode(bytes, comments).unwrap_err().to_string().starts_with("line 2: the byte 0xE4 is not UTF-8"));
+        for (bytes, cause) in refused {
+            assert_eq!(decode(bytes).unwrap_err().to_string(), format!("{cause}; save the file as UTF-8"));
         }
     }
 
     #[test]
-    fn other_encodings_are_named() {
-        for (bytes, cause) in
-            [(&b"{\0}\0"[..], "UTF-16 without"), (b"\xff\xfe\0\0a\0\0\0", "UTF-32"), (b"\xff\xfea", "UTF-16")]
-        {
-            assert!(decode(bytes, Comments::None).unwrap_err().to_string().contains(cause));
-        }
+    fn latin1_is_read_only_where_it_is_asked_for() {
+        assert_eq!(decode_latin1(b"\xe4\r\n").unwrap(), "ä\n");
+        assert_eq!(decode_latin1("ä".as_bytes()).unwrap(), "ä");
     }
 
     #[test]

@@ -1,6 +1,5 @@
 //! Reads and decodes a whole text file, and refuses one that exceeds a size limit.
 
-use crate::comments::Comments;
 use crate::encoding::{decode, decode_latin1};
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
@@ -11,13 +10,13 @@ use std::path::{Path, PathBuf};
 pub const MAX_BYTES: u64 = 32 << 20;
 
 /// Reads a text file of at most `max_bytes`, and decodes it with [`decode`].
-pub fn read(path: &Path, comments: Comments, max_bytes: u64) -> io::Result<String> {
-    read_from(open(path, max_bytes)?, comments, max_bytes)
+pub fn read(path: &Path, max_bytes: u64) -> io::Result<String> {
+    read_from(open(path, max_bytes)?, max_bytes)
 }
 
 /// Reads and decodes at most `max_bytes` of text like [`read`], but from a reader, such as stdin or an open file.
-pub fn read_from(reader: impl Read, comments: Comments, max_bytes: u64) -> io::Result<String> {
-    decode(&read_bytes(reader, max_bytes)?, comments)
+pub fn read_from(reader: impl Read, max_bytes: u64) -> io::Result<String> {
+    decode(&read_bytes(reader, max_bytes)?)
 }
 
 /// Reads a text file like [`read`], but as ISO 8859-1 if it is not valid UTF-8. That suits Java's properties files.
@@ -61,7 +60,7 @@ mod tests {
 
     #[test]
     fn endless_input_ends_at_the_limit() {
-        assert_eq!(read_from(io::repeat(b'a'), Comments::None, 3).unwrap_err().kind(), ErrorKind::FileTooLarge);
-        assert_eq!(read_from(&b"abc"[..], Comments::None, 3).unwrap(), "abc");
+        assert_eq!(read_from(io::repeat(b'a'), 3).unwrap_err().kind(), ErrorKind::FileTooLarge);
+        assert_eq!(read_from(&b"abc"[..], 3).unwrap(), "abc");
     }
 }

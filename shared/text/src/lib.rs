@@ -6,7 +6,6 @@
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 
-mod comments;
 mod date;
 mod encoding;
 mod file;
@@ -19,9 +18,8 @@ mod shell;
 mod stream;
 mod terminal;
 
-pub use comments::Comments;
 pub use date::date_time;
-pub use encoding::{check_start, decode, line, secret, secret_bytes};
+pub use encoding::{check_start, decode, decode_latin1, line, secret, secret_bytes};
 pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1};
 #[cfg(unix)]
 pub use permissions::{explain_denial, how_to_protect};

@@ -2,7 +2,8 @@
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use tempfile::NamedTempFile;
 
 /// The Unix mode of a file that only its owner may read and write.
 #[cfg(unix)]
@@ -29,21 +30,14 @@ pub fn replace_file(path: &Path, content: &[u8], permissions: FilePermissions) -
     let path = std::path::absolute(path)?;
     let folder = path.parent().ok_or(ErrorKind::IsADirectory)?;
     let permissions = permissions_for(&path, permissions);
-    let (temporary_path, mut file) = create_temporary_file(folder, permissions.is_some())?;
+    let mut file = create_temporary_file(folder, permissions.is_some())?;
 
-    let write = || {
-        if let Some(permissions) = permissions {
-            ignore_unsupported(file.set_permissions(permissions))?;
-        }
-        file.write_all(content)?;
-        file.sync_all()?;
-        fs::rename(&temporary_path, &path)
-    };
-    if let Err(error) = write() {
-        // The first error is the cause, so it is reported even if the removal fails too.
-        _ = fs::remove_file(&temporary_path);
-        return Err(error);
+    if let Some(permissions) = permissions {
+        ignore_unsupported(file.as_file().set_permissions(permissions))?;
     }
+    file.as_file_mut().write_all(content)?;
+    file.as_file().sync_all()?;
+    file.persist(&path)?;
 
     sync_folder(folder)
 }
@@ -58,7 +52,7 @@ fn permissions_for(path: &Path, wanted: FilePermissions) -> Option<fs::Permissio
 }
 
 /// Creates a file under a name that nothing in `folder` has. With `is_private`, no other user can open it.
-fn create_temporary_file(folder: &Path, is_private: bool) -> io::Result<(PathBuf, File)> {
+fn create_temporary_file(folder: &Path, is_private: bool) -> io::Result<NamedTempFile> {
     let mut options = File::options();
     options.write(true).create_new(true);
     if is_private {
@@ -66,15 +60,8 @@ fn create_temporary_file(folder: &Path, is_private: bool) -> io::Result<(PathBuf
         std::os::unix::fs::OpenOptionsExt::mode(&mut options, OWNER_ONLY);
     }
 
-    let mut attempt = 0_u64;
-    loop {
-        // The search for schemas skips a name that begins with a dot, in case a crash leaves the file behind.
-        let path = folder.join(format!(".registrar-{}-{attempt}.tmp", std::process::id()));
-        match options.open(&path) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => attempt += 1,
-            opened => return Ok((path, opened?)),
-        }
-    }
+    // The search for schemas skips a name that begins with a dot, in case a crash leaves the file behind.
+    tempfile::Builder::new().prefix(".registrar-").suffix(".tmp").make_in(folder, |path| options.open(path))
 }
 
 /// Makes a rename in `folder` survive a crash, unless the file system or the folder's permissions allow no sync.

@@ -31,14 +31,13 @@ fn in_utf16(file: &[u8], edits: &[LineEdit<'_>], read: fn([u8; 2]) -> u16, write
 
 fn in_bytes(file: &[u8], edits: &[LineEdit<'_>]) -> Vec<u8> {
     let body = file.strip_prefix(MARK).unwrap_or(file);
-    let is_latin1 = str::from_utf8(body).is_err();
     let separator = if body.contains(&b'\n') { b'\n' } else { b'\r' };
     let mut lines = body.split_inclusive(|&byte| byte == separator).peekable();
     let mut end = lines.peek().copied().and_then(line_end).unwrap_or("\n");
     let mut edited = file[..file.len() - body.len()].to_vec();
     for edit in edits {
         if let LineEdit::Add(line) = edit {
-            edited.extend(encoded(line.replace('\n', end), is_latin1));
+            edited.extend(line.replace('\n', end).bytes());
         } else if let Some(line) = lines.next() {
             end = line_end(line).unwrap_or(end);
             if matches!(edit, LineEdit::Keep) {
@@ -51,11 +50,4 @@ fn in_bytes(file: &[u8], edits: &[LineEdit<'_>]) -> Vec<u8> {
 
 fn line_end(line: &[u8]) -> Option<&'static str> {
     ["\r\r\n", "\r\n", "\n", "\r"].into_iter().find(|end| line.ends_with(end.as_bytes()))
-}
-
-fn encoded(line: String, is_latin1: bool) -> Vec<u8> {
-    if is_latin1 && let Ok(bytes) = line.chars().map(u8::try_from).collect() {
-        return bytes;
-    }
-    line.into_bytes()
 }

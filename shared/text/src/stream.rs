@@ -1,24 +1,22 @@
 //! A reader for input of any length, which drops a byte order mark and converts UTF-16 to UTF-8 as the input arrives.
 
+use crate::encoding::undecodable;
+use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_8};
 use std::io::{self, BufRead, ErrorKind, Read};
 
 const BUFFER_BYTES: usize = 64 << 10;
-const UTF8_MARK: &[u8] = b"\xef\xbb\xbf";
-const UTF32_MARKS: [&[u8]; 2] = [b"\xff\xfe\0\0", b"\0\0\xfe\xff"];
+const MARKS: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
 
-#[derive(Clone, Copy)]
-enum Encoding {
-    Undecided,
-    Unchanged,
-    Utf16(fn([u8; 2]) -> u16),
-}
-
-/// A reader that drops a leading byte order mark, and turns UTF-16 that has one into UTF-8. It fails for UTF-32. Input
-/// without a mark passes unchanged, so it may be binary.
+/// A reader that drops a leading byte order mark, and turns UTF-16 that has one into UTF-8. Input without a mark passes
+/// unchanged, so it may be binary.
 pub struct TextStream<R> {
     reader: R,
-    encoding: Encoding,
-    /// Bytes that were read but not yet passed on, such as the start of a byte order mark or of a UTF-16 character.
+    has_begun: bool,
+    /// The decoder, if the input is UTF-16.
+    decoder: Option<Decoder>,
+    /// The line feeds that the decoder has produced so far.
+    line_feeds: usize,
+    /// Bytes that were read but not yet passed on or decoded.
     pending: Vec<u8>,
     buffer: Box<[u8]>,
     start: usize,
@@ -29,7 +27,7 @@ impl<R: Read> TextStream<R> {
     /// Wraps a reader, without reading from it.
     pub fn new(reader: R) -> Self {
         let buffer = vec![0; BUFFER_BYTES].into();
-        Self { reader, encoding: Encoding::Undecided, pending: Vec::new(), buffer, start: 0, end: 0 }
+        Self { reader, has_begun: false, decoder: None, line_feeds: 0, pending: Vec::new(), buffer, start: 0, end: 0 }
     }
 
     /// Reads more input into `pending`, but so little that it fits into the buffer after a conversion to UTF-8. Returns
@@ -40,62 +38,56 @@ impl<R: Read> TextStream<R> {
         Ok(count > 0)
     }
 
-    fn decide(&mut self) -> io::Result<()> {
-        let marks = [UTF8_MARK, UTF32_MARKS[0], UTF32_MARKS[1], b"\xfe\xff"];
-        let may_grow = |start: &[u8]| marks.iter().any(|mark| mark.len() > start.len() && mark.starts_with(start));
+    /// Reads the byte order mark, if the input has one. It waits for no more input than that takes.
+    fn begin(&mut self) -> io::Result<()> {
+        let may_grow = |start: &[u8]| MARKS.iter().any(|mark| mark.len() > start.len() && mark.starts_with(start));
         while may_grow(&self.pending) && self.read_more()? {}
-        if UTF32_MARKS.iter().any(|mark| self.pending.starts_with(mark)) {
-            return Err(io::Error::new(ErrorKind::InvalidData, "it is UTF-32; save the file as UTF-8"));
+
+        if let Some((encoding, mark_bytes)) = Encoding::for_bom(&self.pending) {
+            self.pending.drain(..mark_bytes);
+            self.decoder = (encoding != UTF_8).then(|| encoding.new_decoder_without_bom_handling());
         }
-        let (encoding, mark_bytes) = match self.pending[..] {
-            [0xff, 0xfe, ..] => (Encoding::Utf16(u16::from_le_bytes), 2),
-            [0xfe, 0xff, ..] => (Encoding::Utf16(u16::from_be_bytes), 2),
-            _ => (Encoding::Unchanged, if self.pending.starts_with(UTF8_MARK) { UTF8_MARK.len() } else { 0 }),
-        };
-        self.pending.drain(..mark_bytes);
-        self.encoding = encoding;
+        self.has_begun = true;
         Ok(())
     }
 
     /// Fills the buffer, and returns the number of bytes in it.
     fn refill(&mut self) -> io::Result<usize> {
-        match self.encoding {
-            Encoding::Undecided => self.decide().and_then(|()| self.refill()),
-            Encoding::Unchanged if self.pending.is_empty() => self.reader.read(&mut self.buffer),
-            Encoding::Unchanged => std::mem::take(&mut self.pending).as_slice().read(&mut self.buffer),
-            Encoding::Utf16(unit) => loop {
-                let count = self.convert(unit)?;
-                if count > 0 {
-                    return Ok(count);
-                }
-                if !self.read_more()? {
-                    return if self.pending.is_empty() { Ok(0) } else { Err(broken_utf16()) };
-                }
-            },
+        if !self.has_begun {
+            self.begin()?;
         }
+
+        while self.decoder.is_some() {
+            let is_last = self.pending.is_empty() && !self.read_more()?;
+            let count = self.convert(is_last)?;
+            if count > 0 || is_last {
+                return Ok(count);
+            }
+        }
+
+        if self.pending.is_empty() {
+            return self.reader.read(&mut self.buffer);
+        }
+        std::mem::take(&mut self.pending).as_slice().read(&mut self.buffer)
     }
 
-    /// Converts the complete UTF-16 characters in `pending` to UTF-8 in the buffer, and returns the number of bytes
-    /// written.
-    fn convert(&mut self, unit: fn([u8; 2]) -> u16) -> io::Result<usize> {
-        let mut pairs = self.pending.as_chunks::<2>().0;
-        if let Some((&last, others)) = pairs.split_last()
-            && (0xd800..0xdc00).contains(&unit(last))
-        {
-            pairs = others;
-        }
-        let mut count = 0;
-        for character in char::decode_utf16(pairs.iter().copied().map(unit)) {
-            count += character.map_err(|_| broken_utf16())?.encode_utf8(&mut self.buffer[count..]).len();
-        }
-        let used = pairs.len() * 2;
+    /// Converts `pending` to UTF-8 in the buffer, and returns the number of bytes written.
+    fn convert(&mut self, is_last: bool) -> io::Result<usize> {
+        let Some(mut decoder) = self.decoder.take() else { return Ok(0) };
+        let (result, used, count) =
+            decoder.decode_to_utf8_without_replacement(&self.pending, &mut self.buffer, is_last);
         self.pending.drain(..used);
+        self.line_feeds += self.buffer[..count].split(|&byte| byte == b'\n').count() - 1;
+
+        if matches!(result, DecoderResult::Malformed(..)) {
+            let problem = format!("line {}: {}", self.line_feeds + 1, undecodable(decoder.encoding()));
+            return Err(io::Error::new(ErrorKind::InvalidData, problem));
+        }
+
+        // A decoder must not be used after the end of its input.
+        self.decoder = (!is_last).then_some(decoder);
         Ok(count)
     }
-}
-
-fn broken_utf16() -> io::Error {
-    io::Error::new(ErrorKind::InvalidData, "it begins as UTF-16, but has a broken character; save the file as UTF-8")
 }
 
 impl<R: Read> BufRead for TextStream<R> {
@@ -144,6 +136,14 @@ mod tests {
         assert_eq!(all(&saved[..]), text.as_bytes());
         assert_eq!(all(Trickle(&saved)), text.as_bytes());
         assert_eq!(all(Trickle("\u{feff}a".as_bytes())), b"a");
+    }
+
+    #[test]
+    fn a_broken_character_is_refused_with_its_line() {
+        for bytes in [&b"\xff\xfe\n\0\0\xd8a\0"[..], b"\xff\xfe\n\0a"] {
+            let error = TextStream::new(Trickle(bytes)).read_to_end(&mut Vec::new()).unwrap_err();
+            assert_eq!(error.to_string(), "line 2: it has bytes that are not UTF-16LE; save the file as UTF-8");
+        }
     }
 
     #[test]

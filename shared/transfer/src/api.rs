@@ -9,7 +9,7 @@ use http::{Method, Response, StatusCode};
 use registrar_api::{ErrorBody, ErrorCode, Schema, SchemaString};
 use registrar_client::view::is_unsupported;
 use registrar_client::{
-    Call, Error, ErrorKind, PageReader, RegistryClient, Transport, Workers, calls, is_unknown_route, next_query,
+    Call, ErrorKind, Failure, PageReader, RegistryClient, Transport, Workers, calls, is_unknown_route, next_query,
 };
 use registrar_model::{ContextName, Subject};
 use serde::de::{DeserializeOwned, IgnoredAny};
@@ -39,29 +39,29 @@ enum Listing {
     /// The registry ignores or refuses the request for a further page, so there may be more entries than were read.
     OnePage,
     Unsupported,
-    TooLarge(Error),
+    TooLarge(Failure),
 }
 
 impl Transport for Api {
-    type Error = Error;
+    type Error = Failure;
 
-    async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, Error> {
+    async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, Failure> {
         let mend = |body: Bytes| match str::from_utf8(&body).map(surrogates::marked) {
             Ok(Cow::Owned(text)) => text.into(),
             _ => body,
         };
-        Ok(self.client.typed().send(method, &[&self.prefix, path].concat(), body).await?.map(mend))
+        Ok(self.client.send(method, &[&self.prefix, path].concat(), body).await?.map(mend))
     }
 
-    fn refused(&self, method: &Method, path: &str, response: &Response<Bytes>) -> Error {
-        self.located(method, path, &self.client.typed().refused(method, path, response))
+    fn refused(&self, method: &Method, path: &str, response: &Response<Bytes>) -> Failure {
+        self.located(method, path, &self.client.refused(method, path, response))
     }
 
-    fn unreadable(&self, method: &Method, path: &str, error: &serde_json::Error) -> Error {
+    fn unreadable(&self, method: &Method, path: &str, error: &serde_json::Error) -> Failure {
         if error.is_data() {
             return self.inconsistency(&format!("the response of {path} is not understood: {error}"));
         }
-        self.located(method, path, &self.client.typed().unreadable(method, path, error))
+        self.located(method, path, &self.client.unreadable(method, path, error))
     }
 }
 
@@ -83,26 +83,26 @@ impl Api {
     }
 
     /// Returns an error whose message is the registry's URL followed by `why`.
-    pub(crate) fn fault(&self, why: &str) -> Error {
+    pub(crate) fn fault(&self, why: &str) -> Failure {
         format!("{}: {why}", self.name).into()
     }
 
     /// Returns an error of the kind `Inconsistent` that names the registry, for responses that cannot all be true.
     /// After such an error about one subject, an export from a registrar goes on without that subject.
-    pub(crate) fn inconsistency(&self, why: &str) -> Error {
+    pub(crate) fn inconsistency(&self, why: &str) -> Failure {
         ErrorKind::Inconsistent.because(format!("{}: {why}", self.name))
     }
 
-    fn located(&self, method: &Method, path: &str, failure: &Error) -> Error {
+    fn located(&self, method: &Method, path: &str, failure: &Failure) -> Failure {
         failure.kind.because(format!("{method} {}{path}: {failure}", self.name))
     }
 
-    fn decode<T: DeserializeOwned>(&self, path: &str, entries: Vec<Value>) -> Result<T, Error> {
+    fn decode<T: DeserializeOwned>(&self, path: &str, entries: Vec<Value>) -> Result<T, Failure> {
         serde_json::from_value(entries.into()).map_err(|error| self.unreadable(&Method::GET, path, &error))
     }
 
     /// Sends a request that changes the registry, and discards the body of a successful response.
-    pub(crate) async fn change<T>(&self, call: Call<T>) -> Result<(), Error> {
+    pub(crate) async fn change<T>(&self, call: Call<T>) -> Result<(), Failure> {
         self.call(call.read_as::<IgnoredAny>()).await.map(drop)
     }
 
@@ -112,13 +112,13 @@ impl Api {
         &self,
         call: Call<T>,
         is_tolerated: fn(&Response<Bytes>) -> bool,
-    ) -> Result<Option<String>, Error> {
+    ) -> Result<Option<String>, Failure> {
         let response = self.respond(&call).await?;
         if response.status().is_success() {
             return Ok(None);
         }
         if is_tolerated(&response) {
-            return Ok(Some(self.client.typed().refused(&call.method, &call.path, &response).message));
+            return Ok(Some(self.client.refused(&call.method, &call.path, &response).message));
         }
         Err(self.refused(&call.method, &call.path, &response))
     }
@@ -130,7 +130,7 @@ impl Api {
     }
 
     /// Fails if the registry's URL ends in `/contexts/NAME`, because such a URL shows only a part of the registry.
-    pub(crate) fn require_whole(&self) -> Result<(), Error> {
+    pub(crate) fn require_whole(&self) -> Result<(), Failure> {
         if !self.name.split(',').any(ContextName::ends_url) {
             return Ok(());
         }
@@ -141,7 +141,7 @@ impl Api {
     }
 
     /// Fails if the URL is that of Apicurio, which accepts IMPORT mode but ignores the schema ids that it is given.
-    pub(crate) fn require_given_ids(&self) -> Result<(), Error> {
+    pub(crate) fn require_given_ids(&self) -> Result<(), Failure> {
         if self.is_apicurio() {
             return Err(self
                 .fault("Apicurio assigns its own ids even in IMPORT mode, so it cannot take schemas with their ids"));
@@ -150,26 +150,26 @@ impl Api {
     }
 
     /// Sends a request that changes or deletes something, and treats a 404 as success.
-    pub(crate) async fn change_if_present<T>(&self, call: Call<T>) -> Result<(), Error> {
+    pub(crate) async fn change_if_present<T>(&self, call: Call<T>) -> Result<(), Failure> {
         self.find(call.read_as::<IgnoredAny>()).await.map(drop)
     }
 
     /// Sends a request and parses the response. Returns `None` for a 404 with any error code, because old registries
     /// have other codes.
-    pub(crate) async fn find<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Error> {
+    pub(crate) async fn find<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Failure> {
         let response = self.respond(&call).await?;
         (!is_not_found(&response)).then(|| self.read(&call, &response)).transpose()
     }
 
     /// Sends a request and parses the response. Returns `None` for a 400 or 404, or if the registry lacks the route. A
     /// denial or an outage is an error.
-    pub(crate) async fn find_if_supported<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Error> {
+    pub(crate) async fn find_if_supported<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Failure> {
         let response = self.respond(&call).await?;
         (!is_unsupported(&response)).then(|| self.read(&call, &response)).transpose()
     }
 
     /// Looks a schema up in a subject. It also finds a disabled version, which only `deleted=true` shows.
-    pub(crate) async fn look_up(&self, subject: &Subject, body: &Value) -> Result<Option<NamedVersion>, Error> {
+    pub(crate) async fn look_up(&self, subject: &Subject, body: &Value) -> Result<Option<NamedVersion>, Failure> {
         let call = calls::look_up(shown(subject), body.clone()).whole();
         let response = self.respond(&call).await?;
         let error = serde_json::from_slice::<ErrorBody>(response.body()).ok();
@@ -181,7 +181,7 @@ impl Api {
     }
 
     /// Reads a version, live or soft-deleted. A version that the registry takes from another context does not count.
-    pub(crate) async fn version(&self, key: &VersionKey) -> Result<Option<NamedVersion>, Error> {
+    pub(crate) async fn version(&self, key: &VersionKey) -> Result<Option<NamedVersion>, Failure> {
         let call = version(key).flag("deleted", true).whole();
         let found = self.find(call.clone()).await?.map(NamedVersion::answered).transpose();
         let found = found.map_err(|error| self.unreadable(&call.method, &call.path, &error))?;
@@ -189,7 +189,7 @@ impl Api {
     }
 
     /// Reads all pages of a list. Returns `None` for a 400 or 404, or if the registry lacks the route.
-    pub(crate) async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Option<Vec<T>>, Error> {
+    pub(crate) async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Option<Vec<T>>, Failure> {
         let path = &call.path;
         let mut entries = Vec::new();
         match self.read_pages(path, is_unsupported, &mut |entry| entries.push(entry)).await? {
@@ -203,7 +203,7 @@ impl Api {
     }
 
     /// Reads all pages of a list of numbers, such as a subject's versions. The result is empty for an unknown subject.
-    pub(crate) async fn numbers(&self, call: Call<Vec<u32>>) -> Result<BTreeSet<u32>, Error> {
+    pub(crate) async fn numbers(&self, call: Call<Vec<u32>>) -> Result<BTreeSet<u32>, Failure> {
         let mut entries = Vec::new();
         // Otherwise a subject with a slash would seem empty behind a proxy that decodes it.
         let is_absent: fn(&Response<Bytes>) -> bool = if call.path.contains("%2F") {
@@ -219,7 +219,7 @@ impl Api {
 
     /// Passes each entry of a list of schemas to `take`, with one page in memory at a time. If a page is too large for
     /// a response, the list begins again with smaller pages, so `take` may get an entry twice.
-    pub(crate) async fn each_schema<T>(&self, call: Call<T>, mut take: impl FnMut(Value)) -> Result<(), Error> {
+    pub(crate) async fn each_schema<T>(&self, call: Call<T>, mut take: impl FnMut(Value)) -> Result<(), Failure> {
         let mut limit = USUAL_LIMIT;
         loop {
             match self.read_pages(&call.clone().with("limit", limit).path, is_unsupported, &mut take).await? {
@@ -240,7 +240,7 @@ impl Api {
         path: &str,
         is_absent: fn(&Response<Bytes>) -> bool,
         on_entry: &mut impl FnMut(Value),
-    ) -> Result<Listing, Error> {
+    ) -> Result<Listing, Failure> {
         let (route, separator) = match path.split_once('?') {
             Some((route, _)) => (route, '&'),
             None => (path, '?'),

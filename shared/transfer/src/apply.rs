@@ -12,7 +12,7 @@ use crate::version::{StoredVersion, VersionKey};
 use crate::{config, soundness};
 use registrar_client::calls::{self, Setting};
 use registrar_client::view::{self, ConfigChange};
-use registrar_client::{Error, RegistryClient, plain, without_quoted_schema};
+use registrar_client::{Failure, RegistryClient, plain, without_quoted_schema};
 use registrar_formats::NamedText;
 use registrar_model::Level;
 use registrar_model::Subject;
@@ -27,7 +27,7 @@ pub struct SchemaFolder(Inventory);
 impl SchemaFolder {
     /// Reads a folder that has a subfolder for each subject, with files such as `v1.avsc`. If `only` has patterns, it
     /// keeps only the matching subjects and what they refer to.
-    pub fn read(path: &Path, read_schema: ReadSchema, only: &[String]) -> Result<Self, Error> {
+    pub fn read(path: &Path, read_schema: ReadSchema, only: &[String]) -> Result<Self, Failure> {
         let mut inventory = folder::read(path, FolderIds::Unused(read_schema))?;
         crate::import::selection::limit(&mut inventory, only)?;
         Ok(Self(inventory))
@@ -122,7 +122,7 @@ impl<'a> FolderApply<'a> {
     }
 
     /// Compares the folder with the registry, and returns a line for each change and each refusal. It writes nothing.
-    pub async fn plan(&self) -> Result<Vec<Finding>, Error> {
+    pub async fn plan(&self) -> Result<Vec<Finding>, Failure> {
         let faults = faults(self.folder);
         if !faults.is_empty() {
             return Ok(faults);
@@ -141,7 +141,7 @@ impl<'a> FolderApply<'a> {
     /// Returns a finding for each subject whose highest-numbered file in the folder is already registered, but not as
     /// the latest version. That happens after a revert, and applying the file does not make it the latest. Call this
     /// after `plan`, which looks the files up.
-    pub async fn older(&self) -> Result<Vec<Finding>, Error> {
+    pub async fn older(&self) -> Result<Vec<Finding>, Failure> {
         let applied = self.folder.versions.keys().filter(|key| is_applied(self.folder, key));
         let last: BTreeMap<_, _> = applied.map(|key| (&key.subject, key)).collect();
         let known: Vec<_> =
@@ -163,7 +163,7 @@ impl<'a> FolderApply<'a> {
     pub async fn review<R>(
         &self,
         review: impl AsyncFn(&RegistryClient, PlannedSubject<'_>) -> R,
-    ) -> Result<Vec<R>, Error> {
+    ) -> Result<Vec<R>, Failure> {
         let mut subjects = BTreeMap::<_, Vec<_>>::new();
         for key in self.missing().into_iter().flatten() {
             subjects.entry(&key.subject).or_default().push(key);
@@ -188,7 +188,7 @@ impl<'a> FolderApply<'a> {
 
     /// Warns of each inherited option, other than the level BACKWARD, that a subject or context loses by getting its
     /// own configuration. The folder states the whole configuration, so inherited options are not copied into it.
-    async fn warn_of_lost_options(&self, scope: &Subject, wanted: &Value) -> Result<(), Error> {
+    async fn warn_of_lost_options(&self, scope: &Subject, wanted: &Value) -> Result<(), Failure> {
         let own = config::request(wanted);
         let mut inherited = serde_json::Map::new();
         registrar_client::carry_inherited(self.api, &scope.to_string(), &mut inherited).await?;
@@ -203,7 +203,7 @@ impl<'a> FolderApply<'a> {
 
     /// Warns if the folder weakens the compatibility level of a context, or of a subject with versions. A level from
     /// development would otherwise replace that of production unnoticed.
-    async fn warn_of_weaker_level(&self, scope: &Subject, wanted: &Value) -> Result<(), Error> {
+    async fn warn_of_weaker_level(&self, scope: &Subject, wanted: &Value) -> Result<(), Failure> {
         let level_of = |config: &Value| config::request(config)["compatibility"].as_str().and_then(Level::parse);
         let Some(new) = level_of(wanted) else { return Ok(()) };
         let present = self.api.find(view::in_force(Setting::Config, scope)).await?;
@@ -226,7 +226,7 @@ impl<'a> FolderApply<'a> {
 
     /// Returns the plan's line for the configuration of a scope, which is a change or a refusal. Returns `None` if
     /// nothing changes.
-    async fn plan_config(&self, scope: &Subject) -> Result<Option<Finding>, Error> {
+    async fn plan_config(&self, scope: &Subject) -> Result<Option<Finding>, Failure> {
         let current_config =
             config::tidy(&self.api.find(calls::setting(Setting::Config, scope)).await?.unwrap_or_default());
         if current_config["alias"].is_string()
@@ -261,7 +261,7 @@ impl<'a> FolderApply<'a> {
         &self,
         key: &VersionKey,
         reconfigured_scopes: &BTreeSet<&Subject>,
-    ) -> Result<Option<Finding>, Error> {
+    ) -> Result<Option<Finding>, Failure> {
         let plan_line =
             |kind, detail: &str| Ok(Some(Finding::new(kind, &key.subject, format!("v{}{detail}", key.number))));
         let body = self.registration_body(key);
@@ -313,7 +313,7 @@ impl<'a> FolderApply<'a> {
 
     /// Looks up the schema in `body` in the subject of `key`, and returns the registry's version with it, if any. It
     /// also records that version's number. A match in another context does not count.
-    async fn look_up(&self, key: &VersionKey, body: &Value) -> Result<Option<StoredVersion>, Error> {
+    async fn look_up(&self, key: &VersionKey, body: &Value) -> Result<Option<StoredVersion>, Failure> {
         let found = self.api.look_up(&key.subject, body).await?;
         let Some(found) = found.filter(|found| found.key().subject == key.subject) else { return Ok(None) };
         self.numbers.borrow_mut().insert(key.clone(), found.version);
@@ -323,7 +323,7 @@ impl<'a> FolderApply<'a> {
     /// Searches the subject's live versions for one with the same text and references, and notes its number. It does so
     /// only for a version that is not the subject's last in the folder. A lookup adds today's inherited metadata and
     /// rules, so it can miss such a version, and a second registration would make it the latest.
-    async fn find_in_history(&self, key: &VersionKey, body: &Value) -> Result<bool, Error> {
+    async fn find_in_history(&self, key: &VersionKey, body: &Value) -> Result<bool, Failure> {
         let siblings = || self.folder.versions_of(&key.subject).map(|(one, _)| one);
         if !siblings().any(|one| one > key && is_applied(self.folder, one)) {
             return Ok(false);
@@ -343,7 +343,7 @@ impl<'a> FolderApply<'a> {
 
     /// Writes the configurations of an `apply` plan to the registry, and then registers the missing versions. The plan
     /// must have no refusals.
-    pub async fn write(&self, plan: &[Finding]) -> Result<(), Error> {
+    pub async fn write(&self, plan: &[Finding]) -> Result<(), Failure> {
         let configs = self.planned_configs(plan);
         let put =
             async |(scope, wanted)| self.api.change(calls::set(Setting::Config, scope, config::request(wanted))).await;
@@ -357,7 +357,7 @@ impl<'a> FolderApply<'a> {
         scopes.filter_map(|scope| Some((scope, self.folder.setting(SettingKind::Config, scope)?))).collect()
     }
 
-    async fn register(&self, key: &VersionKey) -> Result<(), Error> {
+    async fn register(&self, key: &VersionKey) -> Result<(), Failure> {
         let body = self
             .registration_body(key)
             .ok_or_else(|| self.api.fault(&format!("a target of {key} is not found after its registration")))?;

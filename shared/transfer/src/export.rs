@@ -10,7 +10,7 @@ use crate::origins::signature::SigningKey;
 use crate::origins::{bundle, folder, server, server_entries};
 use crate::{Note, files, soundness};
 use futures_util::future::LocalBoxFuture;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_model::{Subject, SubjectGlob};
 use serde::Serialize;
 use serde_json::Value;
@@ -58,11 +58,11 @@ pub struct Exported {
 
 impl Export {
     /// Reads the registry, writes the bundle or folder, and returns a report. `note` shows warnings to the user.
-    pub fn run<'a>(&'a self, api: &'a Api, note: Note) -> LocalBoxFuture<'a, Result<Exported, Error>> {
+    pub fn run<'a>(&'a self, api: &'a Api, note: Note) -> LocalBoxFuture<'a, Result<Exported, Failure>> {
         Box::pin(self.read_and_write(api, note))
     }
 
-    async fn read_and_write(&self, api: &Api, note: Note) -> Result<Exported, Error> {
+    async fn read_and_write(&self, api: &Api, note: Note) -> Result<Exported, Failure> {
         api.require_whole()?;
         let signing_key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
 
@@ -111,7 +111,7 @@ impl Export {
         })
     }
 
-    async fn read(&self, api: &Api) -> Result<Inventory, Error> {
+    async fn read(&self, api: &Api) -> Result<Inventory, Failure> {
         let extra_scopes = self.extra_scopes.iter().map(|name| Subject::parse(name)).collect();
         // Only a scan of the whole table has the times and authors of a complete export.
         if !self.only.is_empty()

@@ -1,6 +1,6 @@
 //! Helpers that read and replace whole files, with errors that name the file.
 
-use registrar_text::{Comments, FilePermissions, explain_denial, replace_file};
+use registrar_text::{FilePermissions, explain_denial, replace_file};
 use sha2::{Digest, Sha256};
 use std::fmt::Display;
 use std::path::Path;
@@ -20,14 +20,7 @@ pub(crate) fn unwritable(path: &Path) -> impl Fn(io::Error) -> String {
 }
 
 pub(crate) fn read(path: &Path) -> Result<String, String> {
-    let comments = if path.extension().is_some_and(|end| end == "proto") { Comments::Slashes } else { Comments::None };
-    registrar_text::read(path, comments, MAX_BYTES).map_err(at(path))
-}
-
-/// Returns the whole text of a file in which `#` begins a comment. Within comments, bytes that are not UTF-8 are
-/// tolerated.
-pub(crate) fn read_list(path: &Path) -> Result<String, String> {
-    registrar_text::read(path, Comments::Hash, MAX_BYTES).map_err(at(path))
+    registrar_text::read(path, MAX_BYTES).map_err(at(path))
 }
 
 /// Returns whether a path is `-`, which stands for stdin or stdout.
@@ -37,8 +30,7 @@ pub(crate) fn is_stream(path: &Path) -> bool {
 
 pub(crate) fn read_or_stdin(path: &Path) -> Result<String, String> {
     if is_stream(path) {
-        return registrar_text::read_from(io::stdin().lock(), Comments::None, MAX_BYTES)
-            .map_err(at(Path::new("stdin")));
+        return registrar_text::read_from(io::stdin().lock(), MAX_BYTES).map_err(at(Path::new("stdin")));
     }
     read(path)
 }

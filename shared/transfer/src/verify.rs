@@ -8,7 +8,7 @@ use crate::soundness;
 use crate::version::{Content, StoredVersion, VersionKey};
 use futures_util::future::LocalBoxFuture;
 use registrar_api::SchemaString;
-use registrar_client::{Call, Error, Transport, calls};
+use registrar_client::{Call, Failure, Transport, calls};
 use registrar_model::Subject;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,11 +28,11 @@ pub struct VerifyReport {
 
 /// Reads the whole registry, and checks that fetches by id, by guid and as `latest`, and the lists of referrers, agree
 /// with the versions.
-pub fn verify(api: &Api) -> LocalBoxFuture<'_, Result<VerifyReport, Error>> {
+pub fn verify(api: &Api) -> LocalBoxFuture<'_, Result<VerifyReport, Failure>> {
     Box::pin(read_and_check(api))
 }
 
-async fn read_and_check(api: &Api) -> Result<VerifyReport, Error> {
+async fn read_and_check(api: &Api) -> Result<VerifyReport, Failure> {
     let inventory = server::read(api, &BTreeSet::new()).await?;
     let findings = check_answers(api, &inventory).await?;
     Ok(VerifyReport {
@@ -43,7 +43,7 @@ async fn read_and_check(api: &Api) -> Result<VerifyReport, Error> {
     })
 }
 
-async fn check_answers(api: &Api, inventory: &Inventory) -> Result<Vec<Finding>, Error> {
+async fn check_answers(api: &Api, inventory: &Inventory) -> Result<Vec<Finding>, Failure> {
     let mut findings = soundness::check(inventory);
     findings.extend(inventory.versions.keys().filter_map(|key| soundness::canonical_text(inventory, key).err()));
     // The path of these subjects leads elsewhere.
@@ -70,7 +70,7 @@ pub(crate) fn ids(inventory: &Inventory) -> Vec<(&VersionKey, &StoredVersion)> {
 }
 
 /// Fetches a version's schema by its id, as a consumer does. Returns a finding if it is missing or different.
-pub(crate) async fn check_id(api: &Api, inventory: &Inventory, key: &VersionKey) -> Result<Option<Finding>, Error> {
+pub(crate) async fn check_id(api: &Api, inventory: &Inventory, key: &VersionKey) -> Result<Option<Finding>, Failure> {
     let version = &inventory.versions[key];
     let is_same = |content: &Content| {
         Content { schema: version.content.schema.clone(), ..content.clone() } == version.content
@@ -84,7 +84,7 @@ pub(crate) async fn check_id(api: &Api, inventory: &Inventory, key: &VersionKey)
     Ok(Some(Finding::new(FindingKind::Id, &key.subject, format!("id {} of version {} {why}", version.id, key.number))))
 }
 
-async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Result<Option<Finding>, Error> {
+async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Result<Option<Finding>, Failure> {
     let Some(guid) = &version.guid else { return Ok(None) };
     let why = match content_at(api, calls::schema_by_guid(guid)).await? {
         _ if version.content.guid().as_ref() != Ok(guid) => "is not the hash of its content",
@@ -95,7 +95,7 @@ async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Res
     Ok(Some(Finding::new(FindingKind::Guid, &key.subject, format!("guid {guid} of version {} {why}", key.number))))
 }
 
-async fn content_at(api: &Api, call: Call<SchemaString<'static>>) -> Result<Option<Content>, Error> {
+async fn content_at(api: &Api, call: Call<SchemaString<'static>>) -> Result<Option<Content>, Failure> {
     let Some(response) = api.find(call.clone().whole()).await? else { return Ok(None) };
     let mut content = Content::answered(response).map_err(|error| api.unreadable(&call.method, &call.path, &error))?;
     content.replace_lone_surrogates();
@@ -103,7 +103,7 @@ async fn content_at(api: &Api, call: Call<SchemaString<'static>>) -> Result<Opti
     Ok(Some(content))
 }
 
-async fn check_latest(api: &Api, inventory: &Inventory, subject: &Subject) -> Result<Option<Finding>, Error> {
+async fn check_latest(api: &Api, inventory: &Inventory, subject: &Subject) -> Result<Option<Finding>, Failure> {
     let Some((key, version)) = inventory.versions_of(subject).rfind(|(_, version)| version.is_usable()) else {
         return Ok(None);
     };
@@ -128,7 +128,7 @@ fn referrers(inventory: &Inventory) -> BTreeMap<VersionKey, BTreeSet<u32>> {
 
 /// Returns a finding if the registry does not list all of `ids` as referrers of a version. A registry that does not
 /// know a referrer would let that version be deleted.
-async fn check_referrers(api: &Api, target: &VersionKey, ids: &BTreeSet<u32>) -> Result<Option<Finding>, Error> {
+async fn check_referrers(api: &Api, target: &VersionKey, ids: &BTreeSet<u32>) -> Result<Option<Finding>, Failure> {
     let unknown = ids - &api.numbers(calls::referenced_by(shown(&target.subject), target.number)).await?;
     let message = format!("version {} does not list its referrers {unknown:?}", target.number);
     Ok((!unknown.is_empty()).then(|| Finding::new(FindingKind::Reference, &target.subject, message)))

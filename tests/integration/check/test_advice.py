@@ -84,7 +84,7 @@ def test_fix_keeps_each_encoding_and_names_each_file_that_it_leaves(registrar, t
     old = "// Größe\nmessage Box {\n}\n"
     new = old.replace("}", "  required int32 depth = 1; // Tür\n}")
     forms = {f"{encoding}-{len(end)}.proto": lambda text, encoding=encoding, end=end: text.replace("\n", end).encode(encoding)
-             for encoding in ("latin-1", "utf-16", "utf-8-sig") for end in ("\r", "\r\n")}
+             for encoding in ("utf-16", "utf-8", "utf-8-sig") for end in ("\r", "\r\n")}
     for side, text in (("old", old), ("new", new)):
         write(tmp_path / side, {name: encode(text) for name, encode in forms.items()} | {"a.proto": text})
     write(tmp_path, {"old/b.avdl": "record B {}", "new/b.avdl": "record B { int b; }",

@@ -18,8 +18,6 @@ FORMS = {
     "utf-16-le": lambda text: ("\ufeff" + text.replace("\n", "\r\n")).encode("utf-16-le"),
     "utf-16-be": lambda text: ("\ufeff" + text).encode("utf-16-be"),
     "no-final-line-feed": lambda text: text.rstrip("\n").encode(),
-    # The texts have other letters than ASCII only in their comments.
-    "latin-1": lambda text: text.encode("latin-1"),
 }
 AVRO = '{"type": "record", "name": "Order",\n "fields": [{"name": "id", "type": "long"}]}\n'
 # The password is `secret`.
@@ -122,11 +120,30 @@ def test_a_secret_in_a_variable_may_end_with_a_line_feed(serve, registrar, tmp_p
 
 
 @pytest.mark.parametrize("words", [["infer", "f.avsc"], ["inspect", "f.avsc"], ["serve", "--in-memory", "--config", "f.avsc"]])
-@pytest.mark.parametrize("encoding, cause", [("latin-1", "not UTF-8"), ("utf-16-le", "UTF-16 without"), ("utf-32", "UTF-32")])
+@pytest.mark.parametrize("encoding, cause", [("latin-1", "not UTF-8"), ("utf-16-le", "line 1: it has a NUL"), ("utf-32", "line 1: it has a NUL")])
 def test_an_encoding_that_would_be_a_guess_is_named(words, encoding, cause, registrar, tmp_path):
     (tmp_path / "f.avsc").write_bytes('{"type": "string", "doc": "Größe"}'.encode(encoding))
     done = registrar(*words)
     assert done.returncode != 0 and cause in done.stderr and "f.avsc" in done.stderr
+
+
+@pytest.mark.parametrize("name, text, words", [
+    ("a.proto", 'syntax = "proto3";\n// Müller\nmessage A {}\n', ["inspect", "a.proto"]),
+    ("registrar.toml", 'roots = ["."]\n# Büro\n', ["lint"]),
+])
+def test_latin1_in_a_comment_is_refused_with_its_line(name, text, words, registrar, tmp_path):
+    (tmp_path / name).write_bytes(text.encode("latin-1"))
+    done = registrar(*words)
+    assert done.returncode != 0 and name in done.stderr
+    assert "line 2: it has bytes that are not UTF-8; save the file as UTF-8" in done.stderr
+
+
+def test_properties_and_descriptions_of_tables_may_be_latin1(serve, registrar, tmp_path):
+    (tmp_path / "r.properties").write_bytes("# Kompatibilität\nschema.compatibility.level=full\n".encode("latin-1"))
+    assert Http(serve("--properties", tmp_path / "r.properties").url).get("/config").json["compatibilityLevel"] == "FULL"
+
+    (tmp_path / "t.csv").write_bytes("name;type;null;doc\nid;bigint;no;Größe\n".encode("latin-1"))
+    assert json.loads(out(registrar("infer", "--name", "Order", "--columns", "t.csv"))) == json.loads(AVRO)
 
 
 def test_the_query_of_a_token_url_is_kept(registrar, stub):

@@ -217,7 +217,7 @@ def test_init_puts_the_push_of_pulled_protobuf_before_normalizing_producers(onli
     assert "producers with normalize.schemas=true do not find pay.proto" in said(online("push"))
 
 
-def test_the_project_of_an_earlier_release_gets_no_key_that_it_cannot_read(online, registry, tmp_path):
+def test_the_project_of_an_earlier_release_only_gets_further_rules(online, registry, tmp_path):
     earlier = '# These rules keep the pulled files on their subjects.\n\n[[subjects]]\nfiles = "//trips.avsc"\nsubjects = ["trips"]\n'
     write(tmp_path, {"registrar.toml": earlier, "trips.avsc": record("Trip")})
     said(online("push"))
@@ -226,7 +226,7 @@ def test_the_project_of_an_earlier_release_gets_no_key_that_it_cannot_read(onlin
     register_proto(registry, "pay", PAYMENT % "Pay", references=[reference("audit.proto", "audit.proto")])
 
     warnings = said(online("pull", "tri*", "pa*"))
-    assert (tmp_path / "registrar.toml").read_text() == earlier.replace("\n\n", '\n\n[[subjects]]\nfiles = "//pay.proto"\nsubjects = ["pay"]\n\n')
+    assert (tmp_path / "registrar.toml").read_text() == earlier + '\n[[subjects]]\nfiles = "//pay.proto"\nsubjects = ["pay"]\n'
     assert 'add `level = "FULL"`' in warnings and "would treat audit.proto as this project's own" in warnings
 
 

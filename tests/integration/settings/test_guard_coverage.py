@@ -228,11 +228,10 @@ def test_a_failed_read_means_unknown(online, stub, route, line, response):
     assert "unknown" in report and "no subject" not in report
 
 
-def test_an_older_registrar_still_gets_the_names_of_a_freeze(online, stub):
+def test_an_inventory_without_overrides_means_unknown(online, stub):
     said(online("mode", "a", "--set", "READWRITE"))
     older = stub(lambda request: forward(online.url, replace(request, path=request.path.replace("overridesOf", "other"))))
-    assert "older release" in said(online("config", GLOBAL, "--level", "FULL", "--url", older.url))
-    assert "removes: :.:a\n" in said(online("mode", GLOBAL, "--set", "READONLY", "--url", older.url))
+    assert "unknown which have one: the response has no overrides" in said(online("config", GLOBAL, "--level", "FULL", "--url", older.url))
 
 
 @pytest.mark.parametrize("action", ["readSubject", "readConfig"])

@@ -95,9 +95,9 @@ fn open(bytes: &[u8], decoder: &mut Decoder<'_>) -> Result<Lengths, Failure> {
 /// Adds a hint to the error for raw input that cannot be decoded, if `bytes` suggest a cause. For example, they may
 /// hold several records, or a length in front of each message.
 fn explained(failure: Failure, bytes: &[u8]) -> Failure {
-    match (failure.exit, bytes) {
+    match (failure.exit(), bytes) {
         (Exit::NotFound | Exit::Finding, [0, _, _, 5..=255, 0, 0, ..] | [0, _, 1..=255, _, 0, 0, ..]) => {
-            failure.exit.because(format!("{failure}; if each message follows its length, add --format length"))
+            failure.kind.because(format!("{failure}; if each message follows its length, add --format length"))
         }
         (Exit::Finding, [0, 0, ..] | [1 | 3, ..]) if bytes.contains(&b'\n') => {
             unfit(format_args!("{failure}; if these are several records, {SAFE_FLAGS}"))

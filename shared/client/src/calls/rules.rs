@@ -50,7 +50,6 @@ pub fn validate(subject: impl Display, body: Value) -> Call<Validation> {
 
 /// Returns the warning that the new schema version can lose data of records, if the response to a registration or to
 /// its dry run has one in a `Warning` header.
-#[doc(hidden)]
 pub fn loss_warning(headers: &HeaderMap) -> Option<&str> {
     let values = headers.get_all(WARNING).iter().filter_map(|value| value.to_str().ok());
     // Each warning has its text in quotes.

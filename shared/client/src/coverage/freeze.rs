@@ -7,7 +7,7 @@ use super::SettingCoverage;
 use super::reach::list_contexts;
 use crate::calls::{self, Setting};
 use crate::view::{self, Absence, find_in_force, is_frozen, mode_in};
-use crate::{Error, Transport, TypedClient, Workers};
+use crate::{Failure, RegistryClient, Transport, Workers};
 use futures_util::{StreamExt, TryStreamExt, stream};
 use registrar_model::{ContextName, Subject};
 use std::time::Duration;
@@ -40,12 +40,12 @@ pub struct FreezeCheck {
     /// Whether the read-only mode has taken effect.
     pub outcome: FreezeOutcome,
     /// The error, if the registry's contexts could not be listed. The default context was then checked in their place.
-    pub listing_error: Option<Error>,
+    pub listing_error: Option<Failure>,
 }
 
 impl FreezeCheck {
     /// Finds out whether the registry follows the read-only mode that it has just accepted for a scope.
-    pub async fn read(registry: TypedClient<'_>, scope: &Subject) -> Result<Self, Error> {
+    pub async fn read(registry: &RegistryClient, scope: &Subject) -> Result<Self, Failure> {
         let check = Self::read_once(registry, scope).await?;
         if !matches!(check.outcome, FreezeOutcome::Ignored(_)) {
             return Ok(check);
@@ -56,7 +56,7 @@ impl FreezeCheck {
         Self::read_once(registry, scope).await
     }
 
-    async fn read_once(registry: TypedClient<'_>, scope: &Subject) -> Result<Self, Error> {
+    async fn read_once(registry: &RegistryClient, scope: &Subject) -> Result<Self, Failure> {
         if scope.is_context() && scope.context().is_global() {
             return Self::read_global(registry).await;
         }
@@ -73,7 +73,7 @@ impl FreezeCheck {
 
     /// Finds out whether a read-only mode on `.__GLOBAL` really freezes the registry. It does if a context without a
     /// mode of its own inherits it. Otherwise each existing context is asked whether it is still writable.
-    async fn read_global(registry: TypedClient<'_>) -> Result<Self, Error> {
+    async fn read_global(registry: &RegistryClient) -> Result<Self, Failure> {
         // Ask an unused context, because the default context may have a mode of its own.
         let unused_context = Subject::parse(&format!(":.{UNUSED_NAME}:"));
         let is_inherited = is_read_only(registry, &unused_context).await?;
@@ -112,7 +112,7 @@ fn is_named_context(scope: &Subject) -> bool {
 
 /// Returns whether the mode in force for a scope is read-only, or `None` if the registry does not say. A named context
 /// is asked through a subject in it.
-async fn is_read_only(registry: TypedClient<'_>, scope: &Subject) -> Result<Option<bool>, Error> {
+async fn is_read_only(registry: &RegistryClient, scope: &Subject) -> Result<Option<bool>, Failure> {
     let asked =
         if is_named_context(scope) { Subject::new(scope.context().clone(), UNUSED_NAME) } else { scope.clone() };
     let response = find_in_force(registry, Setting::Mode, &asked).await?.unwrap_or_default();

@@ -4,7 +4,7 @@
 use super::SettingCoverage;
 use crate::calls::{self, Setting};
 use crate::view::{alias_in, find_in_force, is_frozen, unless_missing};
-use crate::{Error, ErrorKind, Silent, Transport, TypedClient, Workers};
+use crate::{ErrorKind, Failure, RegistryClient, Silent, Transport, Workers};
 use registrar_model::{ContextName, Subject};
 use serde_json::Value;
 
@@ -12,7 +12,7 @@ const LEVEL: &str = "compatibilityLevel";
 
 /// Lists the registry's contexts, each as a `Subject` with an empty name. The default context comes first, and the
 /// global one is left out. Returns `None` if the registry does not support contexts.
-pub(super) async fn list_contexts(registry: TypedClient<'_>) -> Result<Option<Vec<Subject>>, Error> {
+pub(super) async fn list_contexts(registry: &RegistryClient) -> Result<Option<Vec<Subject>>, Failure> {
     let Some(names) = unless_missing(registry.call(calls::contexts()).await)? else { return Ok(None) };
 
     let mut scopes = vec![Subject::parse("")];
@@ -32,7 +32,7 @@ pub fn overriding_alias(scope: &Subject, own_config: &Value) -> Option<Subject> 
 }
 
 /// Reads the configuration of a subject, and returns the other subject that it is an alias of, if there is one.
-pub async fn find_alias_target(registry: TypedClient<'_>, subject: &Subject) -> Result<Option<Subject>, Error> {
+pub async fn find_alias_target(registry: &RegistryClient, subject: &Subject) -> Result<Option<Subject>, Failure> {
     let config = unless_missing(registry.call(calls::setting(Setting::Config, subject)).await)?;
     Ok(config.and_then(|config| overriding_alias(subject, &config)))
 }
@@ -65,20 +65,17 @@ pub struct MissedScopes {
 pub enum CoverageGap {
     /// The registry lacks registrar's `GET /x/inventory`, which lists the subjects that have settings of their own.
     NoInventory,
-    /// The registry is an older registrar, which lists the subjects with settings of their own, but not which settings
-    /// differ from the context's.
-    OlderRelease,
     /// The caller lacks the permission to read some subjects or contexts, which may override the setting too.
     HiddenScopes,
     /// A request failed with this error during the search for subjects and contexts that override the setting.
-    Failed(Error),
+    Failed(Failure),
 }
 
 impl ContextSetting<'_> {
     /// Finds the subjects and contexts in which the context's new setting is not in force. A failure is recorded in the
     /// result. Call `keep_to_default_context` on the client first, so that a context in its URL does not capture plain
     /// names.
-    pub async fn find_missed(&self, registry: TypedClient<'_>) -> MissedScopes {
+    pub async fn find_missed(&self, registry: &RegistryClient) -> MissedScopes {
         let mut missed = match self.read_missed(registry).await {
             Ok(missed) => missed,
             Err(why) => MissedScopes { gap: Some(CoverageGap::Failed(why)), ..MissedScopes::default() },
@@ -109,8 +106,8 @@ impl ContextSetting<'_> {
 
     /// Finds the subjects and contexts that override the context's new setting. It uses registrar's `GET /x/inventory`
     /// if it can, and otherwise checks at most the contexts.
-    async fn read_missed(&self, registry: TypedClient<'_>) -> Result<MissedScopes, Error> {
-        let coverage = match SettingCoverage::read(&registry, self.context, usize::MAX).await {
+    async fn read_missed(&self, registry: &RegistryClient) -> Result<MissedScopes, Failure> {
+        let coverage = match SettingCoverage::read(registry, self.context, usize::MAX).await {
             Ok(coverage) => coverage,
             Err(why) if why.kind == ErrorKind::NeedsRegistrar => {
                 return self.read_missed_contexts(registry, CoverageGap::NoInventory).await;
@@ -118,21 +115,14 @@ impl ContextSetting<'_> {
             Err(why) => return self.read_missed_contexts(registry, CoverageGap::Failed(why)).await,
         };
 
-        let scopes = match &coverage.uncompared {
-            None => coverage.missed(&self.changed_members()),
-            // Only a freeze is worth a request for each scope.
-            Some(scopes) if is_frozen(self.in_force) => {
-                self.find_differing_scopes(registry, scopes.iter().cloned().collect()).await?
-            }
-            Some(_) => return self.read_missed_contexts(registry, CoverageGap::OlderRelease).await,
-        };
+        let scopes = coverage.missed(&self.changed_members());
         let gap = coverage.has_hidden.then_some(CoverageGap::HiddenScopes);
         Ok(MissedScopes { scopes, gap, ..MissedScopes::default() })
     }
 
     /// Finds the contexts that override this setting, for a registry that does not list such overrides. For a global
     /// setting it asks each context, since there are few. Overrides in subjects stay unknown, for the reason `gap`.
-    async fn read_missed_contexts(&self, registry: TypedClient<'_>, gap: CoverageGap) -> Result<MissedScopes, Error> {
+    async fn read_missed_contexts(&self, registry: &RegistryClient, gap: CoverageGap) -> Result<MissedScopes, Failure> {
         let mut missed = MissedScopes { gap: Some(gap), ..MissedScopes::default() };
         if self.context.is_global() {
             let contexts = list_contexts(registry).await?.unwrap_or_else(|| vec![Subject::parse("")]);
@@ -145,9 +135,9 @@ impl ContextSetting<'_> {
     /// read-only modes count as equal.
     async fn find_differing_scopes(
         &self,
-        registry: TypedClient<'_>,
+        registry: &RegistryClient,
         scopes: Vec<Subject>,
-    ) -> Result<Vec<Subject>, Error> {
+    ) -> Result<Vec<Subject>, Failure> {
         let differs = |scope_setting: Value| {
             let are_both_frozen = is_frozen(&scope_setting) && is_frozen(self.in_force);
             !are_both_frozen

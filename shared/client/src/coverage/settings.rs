@@ -1,7 +1,7 @@
 //! Reads from a registrar server which subjects and contexts override the settings of a context.
 
 use crate::{Transport, calls, next_query};
-use registrar_api::InventoryDetails;
+use registrar_api::Overrides;
 use registrar_model::{ContextName, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,9 +17,12 @@ pub struct SettingCoverage {
     pub has_hidden: bool,
     /// Whether all pages of the registry's `GET /x/inventory` were read. If not, overriding subjects may be missing.
     pub is_complete: bool,
-    /// The subjects and contexts that may have settings of their own. It is set only if the server cannot tell which
-    /// settings differ from the context's, as up to release 0.9.0.
-    pub uncompared: Option<BTreeSet<Subject>>,
+}
+
+/// A page of the inventory that was asked for overrides. A response without them is an error.
+#[derive(serde::Deserialize)]
+struct OverridesPage {
+    overrides: Overrides,
 }
 
 impl SettingCoverage {
@@ -27,10 +30,10 @@ impl SettingCoverage {
     /// It stops after `max_pages`, so the result may be incomplete.
     pub async fn read<T: Transport>(registry: &T, context: &ContextName, max_pages: usize) -> Result<Self, T::Error> {
         let mut coverage = Self::default();
-        let mut call = calls::inventory().with("overridesOf", context.as_str()).read_as::<InventoryDetails>();
+        let mut call = calls::inventory().with("overridesOf", context.as_str()).read_as::<OverridesPage>();
         for _ in 0..max_pages {
             let response = registry.respond(&call).await?;
-            coverage.add(registry.read(&call, &response)?, context);
+            coverage.add(registry.read(&call, &response)?.overrides);
             let Some(query) = next_query(response.headers()) else {
                 coverage.is_complete = true;
                 break;
@@ -40,15 +43,7 @@ impl SettingCoverage {
         Ok(coverage)
     }
 
-    fn add(&mut self, page: InventoryDetails, context: &ContextName) {
-        let Some(overrides) = page.overrides else {
-            let scopes = page.inventory.settings.iter().map(String::as_str).chain([""]).map(Subject::parse);
-            let within = scopes.filter(|scope| context.is_global() || scope.context() == context);
-            self.uncompared.get_or_insert_default().extend(within);
-            self.has_hidden |= page.inventory.hidden_subjects > 0;
-            return;
-        };
-
+    fn add(&mut self, overrides: Overrides) {
         self.has_hidden |= overrides.has_hidden;
         for (member, names) in overrides.scopes {
             self.overriding.entry(member).or_default().extend(names.iter().map(|name| Subject::parse(name)));

@@ -38,7 +38,7 @@ async fn a_global_freeze_is_judged_by_the_modes_that_contexts_inherit() {
             ("/mode/:.team:registrar-mode-probe?defaultToGlobal=true", modes[2]),
             CONTEXTS,
         ]);
-        let check = FreezeCheck::read(registry.typed(), &Subject::parse(":.__GLOBAL:")).await.unwrap();
+        let check = FreezeCheck::read(&registry, &Subject::parse(":.__GLOBAL:")).await.unwrap();
         assert_eq!(check.outcome, expected, "{modes:?}");
     }
 }
@@ -46,7 +46,7 @@ async fn a_global_freeze_is_judged_by_the_modes_that_contexts_inherit() {
 #[tokio::test(start_paused = true)]
 async fn a_registry_without_contexts_ignores_the_freeze_of_one() {
     for (routes, expected) in [(vec![], FreezeOutcome::Ignored(Vec::new())), (vec![CONTEXTS], FreezeOutcome::Unknown)] {
-        let check = FreezeCheck::read(fake_registry(&routes).typed(), &Subject::parse(":.team:")).await.unwrap();
+        let check = FreezeCheck::read(&fake_registry(&routes), &Subject::parse(":.team:")).await.unwrap();
         assert_eq!(check.outcome, expected);
     }
 }
@@ -70,7 +70,7 @@ async fn a_registry_without_an_inventory_is_asked_for_each_context() {
         gap: Some(CoverageGap::NoInventory),
         default_context_level: Some("NONE".to_owned()),
     };
-    assert_eq!(setting.find_missed(registry.typed()).await, expected);
+    assert_eq!(setting.find_missed(&registry).await, expected);
 }
 
 #[tokio::test]
@@ -83,7 +83,7 @@ async fn only_an_alias_of_another_subject_puts_settings_out_of_force() {
         (DENIED, None),
     ];
     for (response, expected) in cases {
-        let target = find_alias_target(fake_registry(&[("/config/s", response)]).typed(), &Subject::parse("s")).await;
+        let target = find_alias_target(&fake_registry(&[("/config/s", response)]), &Subject::parse("s")).await;
         assert_eq!(target.ok().map(Vec::from_iter), expected, "{response:?}");
     }
 }

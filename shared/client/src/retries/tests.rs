@@ -48,7 +48,7 @@ impl Gateway {
         200
     }
 
-    async fn respond(&self) -> Result<Attempt, Error> {
+    async fn respond(&self) -> Result<Attempt, Failure> {
         let mut response = Response::builder().status(self.status().await);
         sleep(Duration::from_millis(1)).await;
         if let Some(seconds) = self.retry_after {

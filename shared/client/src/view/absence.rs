@@ -1,6 +1,6 @@
 //! Classifies why a registry does not return a resource: it is missing, the route is unsupported, or access is denied.
 
-use crate::{Call, Error, ErrorKind, Transport, is_unknown_route};
+use crate::{Call, ErrorKind, Failure, Transport, is_unknown_route};
 use bytes::Bytes;
 use http::{Response, StatusCode};
 use serde_json::Value;
@@ -19,7 +19,7 @@ pub enum Absence {
 impl Absence {
     /// Returns whether an error means a missing resource, a missing route of Confluent's API, or a denied request.
     /// Returns `None` for any other failure, including `ErrorKind::NeedsRegistrar`.
-    pub fn of_error(error: &Error) -> Option<Self> {
+    pub fn of_error(error: &Failure) -> Option<Self> {
         if error.is_forbidden() {
             Some(Self::Denied)
         } else if matches!(error.kind, ErrorKind::UnknownRoute(_)) {
@@ -48,13 +48,13 @@ impl Absence {
 
     /// Returns whether an error says that a resource, or a route of Confluent's API, does not exist. Neither a denial
     /// nor `ErrorKind::NeedsRegistrar` counts.
-    pub fn is_missing(error: &Error) -> bool {
+    pub fn is_missing(error: &Failure) -> bool {
         matches!(Self::of_error(error), Some(Self::NotFound | Self::NoRoute))
     }
 }
 
 /// Turns the error for a missing resource, or for a missing route of Confluent's API, into `Ok(None)`.
-pub(crate) fn unless_missing<T>(result: Result<T, Error>) -> Result<Option<T>, Error> {
+pub(crate) fn unless_missing<T>(result: Result<T, Failure>) -> Result<Option<T>, Failure> {
     match result {
         Err(error) if Absence::is_missing(&error) => Ok(None),
         result => result.map(Some),

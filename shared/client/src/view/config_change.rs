@@ -1,7 +1,7 @@
 //! Works out how a change of configuration affects field encryption in new and in existing subjects.
 
 use super::{ConfigRules, EncryptionChange, Obstacle, Rules, ScopeConfig, is_encryption, rule_name};
-use crate::Error;
+use crate::Failure;
 use registrar_model::{Rule, Subject};
 use serde_json::{Value, json};
 
@@ -31,7 +31,7 @@ pub struct KeptRules<'a> {
 
 impl ConfigChange {
     /// Compares two configurations that are in force at one scope. It fails if their rules cannot be read.
-    pub fn new(old_config: &ScopeConfig, new_config: ScopeConfig) -> Result<Self, Error> {
+    pub fn new(old_config: &ScopeConfig, new_config: ScopeConfig) -> Result<Self, Failure> {
         let before = old_config.rules()?;
         let after = new_config.rules()?;
         let old_inherited = before.inherited_after(None);

@@ -2,7 +2,7 @@
 
 use super::{CheckConfig, ConfigRules, read_in_force};
 use crate::calls::Setting;
-use crate::{Error, TypedClient};
+use crate::{Failure, RegistryClient};
 use registrar_model::{Level, Policy, Subject};
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -50,7 +50,7 @@ impl ScopeConfig {
 
     /// Reads the configuration that applies to a subject or context. If the registry shows none, as older ones do for
     /// an inherited configuration, it reads the top-level `/config`.
-    pub async fn read(registry: TypedClient<'_>, scope: &str) -> Result<Self, Error> {
+    pub async fn read(registry: &RegistryClient, scope: &str) -> Result<Self, Failure> {
         Ok(read_in_force(registry, Setting::Config, scope).await?.into())
     }
 
@@ -64,7 +64,7 @@ impl ScopeConfig {
     }
 
     /// Returns the metadata and rules that the configuration gives to new versions.
-    pub fn rules(&self) -> Result<ConfigRules, Error> {
+    pub fn rules(&self) -> Result<ConfigRules, Failure> {
         self.parse_rules().map_err(|error| format!("the rules of the configuration cannot be read: {error}").into())
     }
 

@@ -3,7 +3,7 @@
 use super::ScopeConfig;
 use super::absence::unless_missing;
 use crate::calls::{self, Setting};
-use crate::{Call, Error, Transport, TypedClient};
+use crate::{Call, Failure, RegistryClient, Transport};
 use registrar_model::{Mode, Subject};
 use serde_json::Value;
 use std::fmt::Display;
@@ -21,7 +21,7 @@ pub fn config_in_force(scope: impl Display) -> Call<ScopeConfig> {
 
 /// Reads the setting in force at a scope. Older registries show no inherited setting, so if the scope has none, this
 /// returns the setting of the top level.
-pub async fn read_in_force(registry: TypedClient<'_>, setting: Setting, scope: &str) -> Result<Value, Error> {
+pub async fn read_in_force(registry: &RegistryClient, setting: Setting, scope: &str) -> Result<Value, Failure> {
     match registry.call(in_force(setting, scope)).await {
         Err(error) if error.is_not_found() => registry.call(calls::setting(setting, "")).await,
         response => response,
@@ -31,10 +31,10 @@ pub async fn read_in_force(registry: TypedClient<'_>, setting: Setting, scope: &
 /// Reads the setting in force at a scope, and returns `None` if the registry shows none. Unlike [`read_in_force`], it
 /// assumes nothing about inheritance, so it suits a caller that tests whether a setting is inherited.
 pub async fn find_in_force(
-    registry: TypedClient<'_>,
+    registry: &RegistryClient,
     setting: Setting,
     scope: &Subject,
-) -> Result<Option<Value>, Error> {
+) -> Result<Option<Value>, Failure> {
     unless_missing(registry.call(in_force(setting, scope)).await)
 }
 

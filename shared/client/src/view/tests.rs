@@ -38,8 +38,8 @@ async fn an_error_and_its_response_stand_for_the_same_absence() {
     for (response, expected) in cases {
         let registry = fake_registry(&[("/config/s", response)]);
         let call = calls::setting(Setting::Config, "s");
-        assert_eq!(Absence::of_response(&registry.typed().respond(&call).await.unwrap()), expected, "{response:?}");
-        assert_eq!(Absence::of_error(&registry.typed().call(call).await.unwrap_err()), expected, "{response:?}");
+        assert_eq!(Absence::of_response(&registry.respond(&call).await.unwrap()), expected, "{response:?}");
+        assert_eq!(Absence::of_error(&registry.call(call).await.unwrap_err()), expected, "{response:?}");
     }
 }
 
@@ -55,9 +55,9 @@ async fn the_top_level_stands_in_only_for_a_configuration_that_is_not_found() {
         let top_level = (200, r#"{"compatibility": "FULL"}"#);
         let registry = fake_registry(&[("/config/s?defaultToGlobal=true", response), ("/config", top_level)]);
 
-        let config = ScopeConfig::read(registry.typed(), "s").await;
+        let config = ScopeConfig::read(&registry, "s").await;
         assert_eq!(config.ok().and_then(|config| config.checks().level), level, "{response:?}");
-        let found = find_in_force(registry.typed(), Setting::Config, &Subject::parse("s")).await;
+        let found = find_in_force(&registry, Setting::Config, &Subject::parse("s")).await;
         assert_eq!(found.ok().map(|found| found.is_some()), is_shown, "{response:?}");
     }
 }

@@ -8,8 +8,7 @@ use super::parsing::parse;
 use super::printing::text::{flow_text, option_text, tags_text};
 use super::{built_in, tags};
 use crate::SchemaError;
-use crate::declared_type::LIST_SEPARATOR;
-use crate::outline::{Declaration, Links, Outline, TypeOutline};
+use crate::outline::{Cardinality, Declaration, Links, Outline, TypeOutline};
 
 pub(super) fn of(file: &File) -> Outline {
     let head = declaration("(file)", "file", &file.options)
@@ -91,11 +90,22 @@ fn field(field: &Field) -> Declaration {
     };
     plain_type.clone_into(&mut declared.facts.plain_type);
     declared.facts.is_nullable = matches!(field.label, Some(Label::Optional));
-    Declaration { number: Some(field.tag), ..declared }
+    let cardinality =
+        if field.type_name.starts_with("map<") { Cardinality::Repeated } else { cardinality(field.label) };
+    Declaration { number: Some(field.tag), cardinality, ..declared }
 }
 
 fn group(group: &Group) -> Declaration {
-    Declaration { number: Some(group.tag), ..Declaration::new(&group.name, &labelled(group.label, "group")) }
+    let declared = Declaration::new(&group.name, &labelled(group.label, "group"));
+    Declaration { number: Some(group.tag), cardinality: cardinality(group.label), ..declared }
+}
+
+fn cardinality(label: Option<Label>) -> Cardinality {
+    match label {
+        Some(Label::Required) => Cardinality::Required,
+        Some(Label::Repeated) => Cardinality::Repeated,
+        _ => Cardinality::Single,
+    }
 }
 
 fn constant(constant: &Constant) -> Declaration {
@@ -116,7 +126,9 @@ fn service(service: &Service) -> TypeOutline {
 }
 
 fn declaration(name: &str, kind: &str, options: &[Opt]) -> Declaration {
-    let mut declared = Declaration::new(name, kind).with("options", listed(options.iter().map(option_text)));
+    let texts: Vec<_> = options.iter().map(option_text).collect();
+    let mut declared = Declaration::new(name, kind).with("options", listed(texts.iter().cloned()));
+    declared.options = texts;
     (declared.facts.doc, declared.facts.tags) = tags::doc_and_tags(options);
     declared
 }
@@ -126,5 +138,5 @@ pub(super) fn labelled(label: Option<Label>, kind: &str) -> String {
 }
 
 fn listed(items: impl Iterator<Item = String>) -> Option<String> {
-    items.reduce(|list, item| list + LIST_SEPARATOR + &item)
+    items.reduce(|list, item| list + ", " + &item)
 }

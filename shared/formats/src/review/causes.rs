@@ -36,20 +36,9 @@ pub struct Causes {
 ///
 /// If there are no differences and the budget runs out, the last of the losses is [`LossKind::Undecided`]. For JSON
 /// Schema, it assumes that producers write only the properties that their schema declares, as the LENIENT policy does.
+///
+/// If `old` is a version before the latest, `latest` must be given.
 pub fn causes(
-    new: Version<'_>,
-    old: Version<'_>,
-    direction: Direction,
-    differences: &[Difference],
-    budget: &mut Budget,
-) -> Causes {
-    causes_in_history(new, old, None, direction, differences, budget)
-}
-
-/// Explains the `differences` that a check has found, as [`causes`] does, against any earlier version. If `old` is a
-/// version before the latest, `latest` must be given.
-#[doc(hidden)]
-pub fn causes_in_history(
     new: Version<'_>,
     old: Version<'_>,
     latest: Option<&Schema>,
@@ -74,7 +63,7 @@ pub struct PairAnalysis<'a> {
 
 impl PairAnalysis<'_> {
     /// Returns the breaks, which are the causes of the check's `differences`, and the losses, which are compatible
-    /// changes that harm values. Unlike [`causes_in_history`], it counts each symbol that old readers lack as a loss.
+    /// changes that harm values. Unlike [`causes`], it counts each symbol that old readers lack as a loss.
     /// `latest` must be given if the old version is not the latest.
     pub fn explain(self, latest: Option<&Schema>, differences: &[Difference], budget: &mut Budget) -> Causes {
         let Self { new: (new_schema, new_references), old: (old_schema, old_references), direction, .. } = self;

@@ -111,7 +111,7 @@ fn reused_name(path: String, old: &Declaration, new: &Declaration, interrupted: 
         _ if old.name != new.name => return None,
         Some(number) if old.number != new.number => format!("the name had number {number}; take a new name"),
         // An early version of a Protobuf file is read without its imports, so its names are as they were written.
-        Some(_) if old.cardinality() == new.cardinality() && old.has_type_of(new, |_, _| false) => {
+        Some(_) if old.cardinality == new.cardinality && old.has_type_of(new, |_, _| false) => {
             return None;
         }
         _ if old.kind != new.kind && interrupted.contains(&path) => {

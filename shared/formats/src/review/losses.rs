@@ -56,7 +56,7 @@ pub struct Losses {
 }
 
 /// Returns the data losses that `new` introduces against the `earlier` versions, which are ordered oldest first. That
-/// includes the [`drift`], the losses against versions before the latest.
+/// includes the losses against versions before the latest.
 ///
 /// Old records stay in a topic, so their losses are looked for at every level. Losses for old readers count if the
 /// level checks forward, and for versions before the latest only if it is transitive too. An incompatibility with the
@@ -67,14 +67,6 @@ pub fn losses(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: P
     let searched =
         search.compare_with_latest(older.len(), budget).and_then(|()| search.compare_with_all(older, budget));
     Losses { found: search.found, exceeded: searched.err() }
-}
-
-/// Returns only those of the [`losses`] that concern versions before the latest.
-pub fn drift(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: Policy, budget: &mut Budget) -> Losses {
-    let Some((latest, older)) = earlier.split_last() else { return Losses::default() };
-    let mut search = LossSearch::new(new, latest.0.clone(), level, policy);
-    let exceeded = search.compare_with_all(older, budget).err();
-    Losses { found: search.found, exceeded }
 }
 
 /// A search for data losses, which compares a new schema version with the latest one, and then with older ones from new

@@ -41,14 +41,14 @@ mod spelling;
 pub use crate::avro::review::ineffective::ineffective_attributes;
 #[doc(hidden)]
 pub use crate::avro::review::step::lost_defaults;
-pub use crate::declared_type::{Cardinality, TypeCategory};
+pub use crate::declared_type::TypeCategory;
 pub use crate::direction::Direction;
-pub use crate::outline::{Declaration, Facts, Links, Outline, SubschemaRole, TypeOutline};
+pub use crate::outline::{Cardinality, Declaration, Facts, Links, Outline, SubschemaRole, TypeOutline};
 pub use crate::site::Site;
 pub use cause::{Cause, Edit, Probe, Step};
-pub use causes::{ADVICE_STEPS, Causes, Version, causes};
 #[doc(hidden)]
-pub use causes::{PairAnalysis, causes_in_history};
+pub use causes::PairAnalysis;
+pub use causes::{ADVICE_STEPS, Causes, Version, causes};
 #[doc(hidden)]
 pub use change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION};
 #[doc(hidden)]
@@ -67,7 +67,7 @@ pub use inspect::{Fingerprints, field_at, fingerprints, links, outline};
 pub use lint::lint;
 pub use lint_rule::{Lint, LintRule};
 pub use loss_kind::LossKind;
-pub use losses::{DATA_LOSS_RULE, Loss, Losses, drift, losses};
+pub use losses::{DATA_LOSS_RULE, Loss, Losses, losses};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
 #[doc(hidden)]
@@ -82,4 +82,4 @@ pub use likeness::Likeness;
 pub use remedy::remedy;
 #[doc(hidden)]
 pub use spelling::remove_java_strings;
-pub use spelling::{JAVA_STRING, is_of_java, likeness};
+pub use spelling::{JAVA_STRING, likeness};

@@ -37,9 +37,7 @@ pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
             if let Some(kind) = kinds.get(&(one.head.name.clone(), field.name.clone())) {
                 field.kind.clone_from(kind);
                 let constants = field.type_names().next_back().and_then(|name| constants_of(name.strip_prefix('.')?));
-                if let Some(constants) = constants {
-                    field.set_enum_constants(&constants);
-                }
+                field.enum_constants = constants.map(|constants| constants.into_iter().collect());
             }
         }
     }

@@ -41,6 +41,7 @@ pub(crate) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
         && old.number == new.number
         && old.kind == new.kind
         && old.aliases == new.aliases
+        && old.enum_constants == new.enum_constants
         && old.attributes.iter().filter(matters).eq(new.attributes.iter().filter(matters))
 }
 

@@ -1,7 +1,6 @@
 //! Decides whether a schema that a client has sent is the same as a schema file, apart from how the client's library
 //! spells it.
 
-use super::changes::Change;
 use super::likeness::Likeness;
 use crate::Schema;
 
@@ -40,12 +39,4 @@ pub fn remove_java_strings(schema: &Schema) -> (Schema, usize) {
         return (Schema::Avro(plain), count);
     }
     (schema.clone(), 0)
-}
-
-/// Whether a change only adds or removes [`JAVA_STRING`]. It has only the printed types to go by, so prefer
-/// [`likeness`], which compares the schemas.
-pub fn is_of_java(change: &Change) -> bool {
-    let property = format!("{JAVA_STRING}=\"String\"");
-    let bare = |kind: &String| kind.replace(&format!("({property})"), "").replace(&format!("{property}, "), "");
-    change.old.as_ref().map(bare) == change.new.as_ref().map(bare)
 }

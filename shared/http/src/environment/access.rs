@@ -38,8 +38,7 @@ fn issuers(values: &Values) -> Result<Option<Issuers>, SettingError> {
 
 fn file(path: &str) -> Result<String, InvalidReason> {
     // Of these files only a policy has comments.
-    registrar_text::read(path.as_ref(), registrar_text::Comments::Slashes, registrar_text::MAX_BYTES)
-        .map_err(|error| Some(error.to_string()))
+    registrar_text::read(path.as_ref(), registrar_text::MAX_BYTES).map_err(|error| Some(error.to_string()))
 }
 
 fn ranges(text: &str) -> Result<Vec<IpNet>, InvalidReason> {

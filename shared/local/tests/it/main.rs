@@ -52,6 +52,6 @@ fn a_wrong_setting_is_named() {
         [("REGISTRAR_LEVEL", "FULL"), ("REGISTRAR_COMPATIBILITY_LEVEL", "most"), ("REGISTRAR_BASE_PATH", "/a")]
     {
         let failure = LocalRegistry::with_settings(None, &[(name, value)]).err().unwrap();
-        assert!(failure.exit == Exit::Usage && failure.message.contains(name), "{failure}");
+        assert!(failure.exit() == Exit::Usage && failure.message.contains(name), "{failure}");
     }
 }

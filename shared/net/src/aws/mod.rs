@@ -23,13 +23,11 @@ const TARGET: &str = "x-amz-target";
 
 /// The advice that follows each error about missing AWS credentials, because `aws-config` silently ignores a profile's
 /// `mfa_serial` and `ca_bundle`.
-#[doc(hidden)]
 pub const PROFILE_ADVICE: &str = "If the profile has mfa_serial, first run: eval \"$(aws configure export-credentials --format env)\". \
      If it has ca_bundle, set AWS_CA_BUNDLE to that file";
 
 /// The error of an AWS profile that signs in through a browser, and gives no credentials. It names the command that
 /// renews the sign-in, in place of the advice for keys.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct EndedSignIn(pub String);
 
@@ -50,7 +48,6 @@ impl Error for EndedSignIn {}
 
 /// Returns the text of the innermost cause of an AWS SDK error, such as one about missing credentials. A service's
 /// error becomes its code and message, which the SDK would print as a structure.
-#[doc(hidden)]
 pub fn root_cause(error: &(dyn Error + 'static)) -> String {
     let root = std::iter::successors(Some(error), |&error| error.source()).last().unwrap_or(error);
     match root.downcast_ref::<ErrorMetadata>() {

@@ -14,7 +14,6 @@ use std::error::Error;
 use std::fmt;
 
 /// Lets the AWS SDK send its requests through an `HttpsClient`.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct SdkConnector(pub HttpsClient);
 
@@ -57,7 +56,6 @@ fn connector_error(NoResponse { cause, reason, .. }: NoResponse) -> ConnectorErr
 
 /// Whether a request of an [`SdkConnector`] was not sent because connecting or the check of a certificate has failed.
 /// It is false for a wrong proxy setting.
-#[doc(hidden)]
 pub fn is_connect_error(error: &ConnectorError) -> bool {
     error.source().is_some_and(|source| source.is::<NotSent>() || source.is::<BadCertificate>())
 }

@@ -20,7 +20,7 @@ use crate::type_names::Imported;
 use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_explain::cause_first;
-use registrar_explain::violations::{other_errors, refusing, split_way_forward};
+use registrar_explain::violations::{other_errors, refusing};
 use registrar_formats::Strictness;
 use registrar_http::ErrorCode;
 use registrar_model::Subject;
@@ -209,7 +209,7 @@ fn list_violations(
         unexplained.len(),
         unexplained.iter().map(|violation| violation_paragraph(violation, lines)),
     );
-    let way_forward = violations.iter().find_map(|violation| split_way_forward(&violation.message).1);
+    let way_forward = violations.iter().find_map(|violation| violation.advice.as_deref());
     html! {
         @if unexplained.len() < violations.len() { p { "See the lost values above." } }
         (list)
@@ -225,7 +225,7 @@ fn violation_paragraph(violation: &Violation, lines: &EditorLines<'_>) -> Markup
             " "
             code { (violation.rule) }
             " "
-            samp { (cut::line(split_way_forward(&violation.message).0)) }
+            samp { (cut::line(&violation.message)) }
             @if let Some(path) = &violation.path {
                 " at "
                 code { (cut::line(path)) }

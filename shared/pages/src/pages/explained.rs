@@ -19,7 +19,7 @@ use registrar_client::view::ScopeConfig;
 use registrar_explain::hazards::{
     Contract, InheritedRules, Rules, encryption_note, find_hazards, find_newly_encrypted, find_unfindable,
 };
-use registrar_explain::violations::has_check_for;
+use registrar_explain::violations::checks_for;
 use registrar_explain::{
     Advice, Fix, FixCaveat, Rename, SettingPlace, SettingSources, Suggestions, Version, affected, for_caller,
     with_line_breaks,
@@ -143,7 +143,10 @@ pub(super) fn losses(
     for loss in comparison.losses(level) {
         let mut lines = loss.lines();
         let path = Some(loss.cause.path());
-        for violation in violations.extract_if(.., |one| one.path == path && has_check_for(&one.message, &loss.cause)) {
+        let checks = checks_for(&loss.cause);
+        let is_about_loss =
+            |one: &mut Violation| one.path == path && checks.contains(&one.check.as_deref().unwrap_or_default());
+        for violation in violations.extract_if(.., is_about_loss) {
             lines.push(format!("This breaks the content rule {}, of level {}.", violation.rule, violation.level));
         }
         losses.push((lines, &loss.cause));

@@ -42,7 +42,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     }
 
     // The versions that were deleted with the whole subject are ticked and come first. A single version is ticked too.
-    let deleted_together = page.api.call(deleted_with_subject(&name_of(subject))).await?.summary.deleted_versions;
+    let deleted_together = page.api.call(deleted_with_subject(&name_of(subject))).await?.deleted_versions;
     let preselected = if deleted_versions.len() == 1 { &deleted_versions } else { &deleted_together };
     let ticked_versions: HashSet<_> = preselected.iter().copied().collect();
     deleted_versions.sort_by_key(|version| Reverse((ticked_versions.contains(version), *version)));

@@ -5,7 +5,7 @@ use crate::schema::LazySchema;
 use registrar_formats::{Budget, Difference, Exceeded, ProtobufRules, Schema, compatibility_within};
 use registrar_model::{Level, Policy, Version};
 
-use registrar_formats::review::{ADVICE_STEPS, Direction, Edit, causes_in_history};
+use registrar_formats::review::{ADVICE_STEPS, Direction, Edit, causes};
 
 /// The length, in UTF-16 units, at which the message of an incompatibility cuts off the old schema's text.
 const SHOWN_SCHEMA: usize = 10_240;
@@ -140,7 +140,7 @@ fn first_cause(
     let mut budget = Budget::new(ADVICE_STEPS);
     budget.spend_reading(new.text().len() + old.text().len()).ok()?;
     let latest = latest.map(|latest| latest.schema_to_explain(new));
-    let causes = causes_in_history((new, &[]), (old, &[]), latest.as_ref(), direction, differences, &mut budget);
+    let causes = causes((new, &[]), (old, &[]), latest.as_ref(), direction, differences, &mut budget);
     let cause = causes.breaks.into_iter().next()?;
 
     // An optional property is still refused in an open JSON Schema.

@@ -6,7 +6,7 @@ use crate::checking::Conflict;
 use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_content_rules::Violation;
-use registrar_formats::review::{ADVICE_STEPS, Direction, causes_in_history};
+use registrar_formats::review::{ADVICE_STEPS, Direction, causes};
 use registrar_formats::{Budget, compatibility_within};
 use registrar_store::{StoreError, VersionRow};
 
@@ -60,8 +60,7 @@ impl Registry {
                 if let Ok(differences) =
                     compatibility_within(budget, config.policy, self.settings.protobuf_rules, reader, writer)
                 {
-                    let causes =
-                        causes_in_history(versions[0], versions[1], latest.as_ref(), direction, &differences, budget);
+                    let causes = causes(versions[0], versions[1], latest.as_ref(), direction, &differences, budget);
                     sentences.extend(causes.breaks.into_iter().map(|cause| cause.sentence));
                 }
             }

@@ -3,7 +3,7 @@
 use super::input::yaml;
 use super::input::{Syntax, lower_name};
 use super::tree::{FileTree, unreadable, without_dots};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -24,7 +24,7 @@ fn paths<'a>(folder: &'a Path, list: &'a Value) -> impl Iterator<Item = PathBuf>
 }
 
 impl BuildFolders {
-    pub(crate) fn below(top: &Path, reporter: &dyn Reporter) -> Result<Self, Error> {
+    pub(crate) fn below(top: &Path, reporter: &dyn Reporter) -> Result<Self, Failure> {
         let mut found = Self::default();
         let files = FileTree::Disk.files_below(top)?;
         let config =
@@ -92,7 +92,7 @@ pub(crate) fn is_of_helm_chart(file: &Path, top: &Path) -> bool {
     is_of_helm && matches!(Syntax::of(file), Some(Syntax::Json | Syntax::Yaml))
 }
 
-fn read(file: &Path) -> Result<Value, Error> {
+fn read(file: &Path) -> Result<Value, Failure> {
     let text = FileTree::Disk.read(file).map_err(|error| unreadable(file, error))?.into_text();
     let config =
         yaml::to_json(&text).and_then(|json| serde_json::from_str(&json).map_err(|error| error.to_string().into()));

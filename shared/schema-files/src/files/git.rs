@@ -1,7 +1,7 @@
 //! Reads the files and commits of a Git revision by running `git`. It never changes the working tree.
 
 use super::input::MAX_FILE_BYTES;
-use registrar_client::{Error, ErrorKind};
+use registrar_client::{ErrorKind, Failure};
 use std::cell::RefCell;
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -47,7 +47,7 @@ pub(crate) struct Repository {
     contents: RefCell<HashMap<String, Rc<[u8]>>>,
     /// The submodules whose files could not be listed at the commit that a revision records for them, each with the
     /// error. Usually that commit has not been fetched.
-    unfetched: RefCell<BTreeMap<PathBuf, Error>>,
+    unfetched: RefCell<BTreeMap<PathBuf, Failure>>,
     /// The running `git cat-file` processes, by the top folder of the repository or submodule that each reads.
     readers: RefCell<HashMap<Rc<Path>, BlobReader>>,
     /// A cache of the revision whose files were listed last, with those files.
@@ -134,7 +134,7 @@ pub(crate) struct Blob {
 
 impl Repository {
     /// Finds the repository of an absolute path, which need not exist any more.
-    pub(crate) fn around(path: &Path) -> Result<Self, Error> {
+    pub(crate) fn around(path: &Path) -> Result<Self, Failure> {
         let folder = path.ancestors().find(|folder| folder.is_dir()).unwrap_or(path);
         let top = git(folder, &["rev-parse", "--show-toplevel"])?;
         let top = PathBuf::from(top.trim_end_matches('\n'));
@@ -147,7 +147,7 @@ impl Repository {
 
     /// Resolves a revision of the form `A...B` to the merge base of its two sides. Any other revision is returned as it
     /// is.
-    fn resolve(&self, revision: &str) -> Result<String, Error> {
+    fn resolve(&self, revision: &str) -> Result<String, Failure> {
         let Some(sides) = revision.split_once("...") else { return Ok(revision.to_owned()) };
         let [one, other] = <[&str; 2]>::from(sides).map(|side| if side.is_empty() { "HEAD" } else { side });
         let base = git(&self.top, &["merge-base", "--end-of-options", one, other]);
@@ -179,7 +179,7 @@ impl Repository {
 
     /// Returns the files of `revision` by their absolute paths, including those of checked-out submodules, but not
     /// those that a sparse checkout leaves out. Before the first commit, `HEAD` has none.
-    pub(crate) fn files(&self, revision: &str) -> Result<Rc<Blobs>, Error> {
+    pub(crate) fn files(&self, revision: &str) -> Result<Rc<Blobs>, Failure> {
         if let Some((_, files)) = self.listed.borrow().as_ref().filter(|(listed, _)| listed == revision) {
             return Ok(Rc::clone(files));
         }
@@ -193,7 +193,7 @@ impl Repository {
         Ok(files)
     }
 
-    fn files_of(&self, home: &Rc<Path>, commit: &str) -> Result<BTreeMap<PathBuf, Blob>, Error> {
+    fn files_of(&self, home: &Rc<Path>, commit: &str) -> Result<BTreeMap<PathBuf, Blob>, Failure> {
         // In one step, a map is built much faster from sorted entries.
         let mut files = Vec::new();
         for line in output(home, &["ls-tree", "-r", "-z", "--end-of-options", commit])?.split(|&byte| byte == 0) {
@@ -217,7 +217,7 @@ impl Repository {
 
     /// Fails if `file` lies in a submodule whose earlier commit could not be listed. The file would otherwise seem to
     /// be new, and pass the check.
-    pub(crate) fn check_fetched(&self, file: &Path) -> Result<(), Error> {
+    pub(crate) fn check_fetched(&self, file: &Path) -> Result<(), Failure> {
         let unfetched = self.unfetched.borrow();
         let Some((folder, why)) = unfetched.iter().find(|(folder, _)| file.starts_with(folder)) else { return Ok(()) };
         let name = folder.display();
@@ -243,7 +243,7 @@ impl Repository {
     }
 
     /// Returns the tracked files that differ between a revision and the work tree.
-    pub(crate) fn list_edited_files(&self, revision: &str) -> Result<BTreeSet<PathBuf>, Error> {
+    pub(crate) fn list_edited_files(&self, revision: &str) -> Result<BTreeSet<PathBuf>, Failure> {
         if self.is_unborn(revision) {
             return Ok(BTreeSet::new());
         }
@@ -257,11 +257,11 @@ impl Repository {
             .collect())
     }
 
-    pub(crate) fn is_shallow(&self) -> Result<bool, Error> {
+    pub(crate) fn is_shallow(&self) -> Result<bool, Failure> {
         Ok(git(&self.top, &["rev-parse", "--is-shallow-repository"])?.trim() == "true")
     }
 
-    pub(crate) fn check_not_shallow(&self) -> Result<(), Error> {
+    pub(crate) fn check_not_shallow(&self) -> Result<(), Failure> {
         if self.is_shallow()? {
             return Err(
                 ErrorKind::Usage.because("a shallow clone lacks the earlier versions; run `git fetch --unshallow`")
@@ -272,7 +272,7 @@ impl Repository {
 
     /// Returns the commits up to `revision` that change one of `paths` or any file with a schema extension, the newest
     /// first. It follows only the first parent of a merge, and reads no file.
-    pub(crate) fn history(&self, revision: &str, paths: &[PathBuf]) -> Result<Vec<Commit>, Error> {
+    pub(crate) fn history(&self, revision: &str, paths: &[PathBuf]) -> Result<Vec<Commit>, Failure> {
         if self.is_unborn(revision) {
             return Ok(Vec::new());
         }
@@ -334,7 +334,7 @@ pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
 
 /// Returns the Git submodules below `folder` that are not checked out, and so are empty folders. Outside a repository
 /// there are none. Within one, a failure of Git is an error here, unlike in [`ignored`].
-pub(crate) fn empty_submodules(folder: &Path) -> Result<Vec<PathBuf>, Error> {
+pub(crate) fn empty_submodules(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let is_checkout = |folder: &Path| folder.join(".git").exists();
     let mut waiting = Vec::from_iter(folder.ancestors().any(is_checkout).then(|| folder.to_owned()));
     let mut empty = Vec::new();
@@ -359,7 +359,7 @@ pub(crate) fn tracked(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Returns the object id that git gives or would give a file.
-pub(crate) fn object_id(file: &Path) -> Result<String, Error> {
+pub(crate) fn object_id(file: &Path) -> Result<String, Failure> {
     let folder = file.parent().unwrap_or(file);
     Ok(git(folder, &["hash-object", "--", &file.to_string_lossy()])?.trim().to_owned())
 }
@@ -373,7 +373,7 @@ fn path_of(bytes: &[u8]) -> PathBuf {
     PathBuf::from(name)
 }
 
-fn git(folder: &Path, arguments: &[&str]) -> Result<String, Error> {
+fn git(folder: &Path, arguments: &[&str]) -> Result<String, Failure> {
     Ok(String::from_utf8_lossy(&output(folder, arguments)?).into_owned())
 }
 
@@ -395,7 +395,7 @@ fn command(folder: &Path, arguments: &[&str]) -> Command {
     command
 }
 
-fn output(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, Error> {
+fn output(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, Failure> {
     let done = command(folder, arguments).output().map_err(|error| match error.kind() {
         std::io::ErrorKind::NotFound => "cannot run git: it is not on the PATH; --git needs Git, so install it, or use the Debian image, which has it".to_owned(),
         _ => format!("cannot run git: {error}"),

@@ -5,7 +5,7 @@ use super::input::{Converted, type_list};
 use super::invalid::InvalidText;
 use super::ref_names::with_unambiguous_refs;
 use registrar_api::SchemaReference;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_explain::Version;
 use registrar_formats::protobuf::{FilePool, ProtobufFile, ProtobufSchema};
 use registrar_formats::review::{Likeness, likeness};
@@ -276,7 +276,7 @@ impl LinkedSchema {
     }
 
     /// Parses the schema with its imports, by the lenient rules for schemas that a registry already stores.
-    pub fn parsed(&self) -> Result<Schema, Error> {
+    pub fn parsed(&self) -> Result<Schema, Failure> {
         self.read(Strictness::Existing).map_err(|error| self.invalid(&error))
     }
 
@@ -297,7 +297,7 @@ impl LinkedSchema {
     }
 
     /// Parses the schema, and returns an outline of its types and fields.
-    pub fn outline(&self) -> Result<Outline, Error> {
+    pub fn outline(&self) -> Result<Outline, Failure> {
         outline(&self.parsed()?).map_err(|error| self.invalid(&error))
     }
 
@@ -323,7 +323,7 @@ impl LinkedSchema {
     }
 
     /// Returns an error which says that this schema is invalid, with `error` as the cause.
-    pub fn invalid(&self, error: &impl Display) -> Error {
+    pub fn invalid(&self, error: &impl Display) -> Failure {
         format!("{} is not a valid {} schema: {error}", self.own.label, self.own.schema_type.name()).into()
     }
 }

@@ -2,7 +2,7 @@
 
 use super::git::{self, Blob, Blobs, Repository};
 use super::input::{self, EXTENSIONS, MAX_FILE_BYTES, Syntax, container};
-use registrar_client::Error;
+use registrar_client::Failure;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fs::File;
 use std::io::{self, BufReader, Read};
@@ -60,7 +60,7 @@ impl FileTree<'_> {
 
     /// Returns the absolute path without symbolic links. In a revision it follows that revision's links, which may have
     /// led elsewhere than those on the disk.
-    pub(crate) fn real_path(&self, path: &Path) -> Result<PathBuf, Error> {
+    pub(crate) fn real_path(&self, path: &Path) -> Result<PathBuf, Failure> {
         let Self::Git { repository, blobs, .. } = self else { return real_path(path) };
         let absolute = std::path::absolute(path).map_err(|error| unreadable(path, error))?;
         let is_top = |above: &&Path| above.canonicalize().is_ok_and(|real| real == repository.top);
@@ -206,13 +206,13 @@ pub(crate) fn read_any(path: &Path) -> io::Result<Content> {
     if Syntax::of(path) == Some(Syntax::Idl) {
         return decode(path, &registrar_text::read_bytes(File::open(path)?, MAX_FILE_BYTES)?);
     }
-    registrar_text::read(path, Syntax::comments(Syntax::of(path)), MAX_FILE_BYTES).map(Content::Text)
+    registrar_text::read(path, MAX_FILE_BYTES).map(Content::Text)
 }
 
 /// Decodes the bytes of a schema file to text. Only Avro IDL keeps its CRLF line ends, because Avro's compiler keeps
 /// them in documentation, and producers look up the compiler's text.
 pub(crate) fn decode(path: &Path, bytes: &[u8]) -> io::Result<Content> {
-    let text = registrar_text::decode(bytes, Syntax::comments(Syntax::of(path)))?;
+    let text = registrar_text::decode(bytes)?;
     if Syntax::of(path) != Some(Syntax::Idl) {
         return Ok(Content::Text(text));
     }
@@ -278,7 +278,7 @@ pub(crate) struct Unreadable {
     pub(crate) cause: io::Error,
 }
 
-impl From<Unreadable> for Error {
+impl From<Unreadable> for Failure {
     fn from(error: Unreadable) -> Self {
         error.to_string().into()
     }
@@ -290,7 +290,7 @@ pub(crate) fn unreadable(path: &Path, cause: io::Error) -> Unreadable {
 
 /// Returns `path` as an absolute path without symbolic links, as Git names it. The last components of the path need not
 /// exist.
-pub(crate) fn real_path(path: &Path) -> Result<PathBuf, Error> {
+pub(crate) fn real_path(path: &Path) -> Result<PathBuf, Failure> {
     let absolute = std::path::absolute(path).map_err(|error| unreadable(path, error))?;
     let real = absolute
         .ancestors()

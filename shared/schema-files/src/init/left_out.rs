@@ -9,7 +9,7 @@ use crate::project::config::{PROJECT_FILE, is_of_server};
 use crate::project::graph::{ImportGraph, SchemaNode};
 use crate::project::layout::MANIFEST;
 use crate::project::search::{FileSearch, Listing};
-use registrar_client::Error;
+use registrar_client::Failure;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet};
 use std::fs::DirEntry;
@@ -20,7 +20,7 @@ pub(super) type LeftOut = BTreeMap<PathBuf, String>;
 
 /// Returns the paths that must be excluded before the schemas below `top` can be listed: unreadable schema files, and
 /// folders with a `registrar.toml` of their own.
-pub(super) fn unreadable(search: &FileSearch, top: &Path, replaced: &[PathBuf]) -> Result<LeftOut, Error> {
+pub(super) fn unreadable(search: &FileSearch, top: &Path, replaced: &[PathBuf]) -> Result<LeftOut, Failure> {
     let mut found = LeftOut::new();
     for file in FileTree::Disk.files_below(top)?.into_iter().filter(|file| !search.project.excludes(file, top)) {
         let folder = file.parent().unwrap_or(top);

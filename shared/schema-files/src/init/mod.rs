@@ -36,8 +36,8 @@ use left_out::LeftOut;
 use missing::{MissingImports, is_vendored};
 use named_files::NamedFiles;
 use proposals::{PastBreaks, VersionRules, is_open_json};
-use registrar_client::{Error, ErrorKind, Reporter, Silent};
-use registrar_text::{Command, Comments, name_some};
+use registrar_client::{ErrorKind, Failure, Reporter, Silent};
+use registrar_text::{Command, name_some};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use steps::{CODE_RECIPE, NextSteps};
@@ -64,7 +64,7 @@ pub fn first_project_file(
     folder: &Path,
     options: &InitOptions,
     reporter: &'static dyn Reporter,
-) -> Result<ProjectFile, Error> {
+) -> Result<ProjectFile, Failure> {
     let advance = reporter.progress("reading", STAGES);
     let mut draft = ProposedConfig::new(folder, options, reporter)?;
     draft.adopt_pulled_rules();
@@ -96,7 +96,10 @@ pub fn first_project_file(
 ///
 /// Each round reads the schemas as `push` would with that text, and leaves out the files that a registry would refuse.
 /// Roots and subjects depend on the files that stay, so this repeats until no file is refused, or none would stay.
-fn finish_project_file(mut draft: ProposedConfig<'_>, missing_imports: &MissingImports) -> Result<ProjectFile, Error> {
+fn finish_project_file(
+    mut draft: ProposedConfig<'_>,
+    missing_imports: &MissingImports,
+) -> Result<ProjectFile, Failure> {
     let folder = draft.folder;
     let reporter = draft.reporter;
     loop {
@@ -167,7 +170,7 @@ struct ProposedConfig<'a> {
 }
 
 impl<'a> ProposedConfig<'a> {
-    fn new(folder: &'a Path, options: &InitOptions, reporter: &'static dyn Reporter) -> Result<Self, Error> {
+    fn new(folder: &'a Path, options: &InitOptions, reporter: &'static dyn Reporter) -> Result<Self, Failure> {
         if let Some(path) = options.include.iter().find(|path| !path.is_dir()) {
             return Err(ErrorKind::Usage.because(format!("--include {} is not a folder", path.display())));
         }
@@ -197,7 +200,7 @@ impl<'a> ProposedConfig<'a> {
     fn adopt_pulled_rules(&mut self) {
         let mut contexts = Vec::new();
         for file in self.files.iter().filter(|file| file.ends_with(PROJECT_FILE) && !file.is_symlink()) {
-            let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
+            let text = registrar_text::read(file, registrar_text::MAX_BYTES);
             if let Some(rules) = text.ok().as_deref().and_then(PulledRules::parse) {
                 contexts.push(rules.context.clone());
                 self.pulled.merge(rules, &relative(file.parent().unwrap_or(&self.top), &self.top));
@@ -215,7 +218,7 @@ impl<'a> ProposedConfig<'a> {
             .extend(self.pulled.exclude.iter().map(|pattern| (pattern.clone(), "a registry has it built in")));
     }
 
-    fn read_build(&mut self) -> Result<(), Error> {
+    fn read_build(&mut self) -> Result<(), Failure> {
         let project = self.search()?.project;
         self.build_subjects = BuildSubjects::read(&self.files, &project, &self.top, self.reporter);
         Ok(())
@@ -223,7 +226,7 @@ impl<'a> ProposedConfig<'a> {
 
     /// Excludes the configuration and sample data that look like schemas, and reports the skipped files. It also
     /// records whether an Avro file lists one record with the types that it uses, and so only looks like a union.
-    fn sort_out_files(&mut self) -> Result<(), Error> {
+    fn sort_out_files(&mut self) -> Result<(), Failure> {
         let search = self.search()?;
         let mut listing = search.list(&FileTree::Disk, "", self.folder)?;
         self.report_unread(&mut listing.rest);
@@ -264,7 +267,7 @@ impl<'a> ProposedConfig<'a> {
         files.warn_of_unread(self.reporter);
     }
 
-    fn prefer_originals(&mut self) -> Result<(), Error> {
+    fn prefer_originals(&mut self) -> Result<(), Failure> {
         if self.replaces.is_empty() {
             return Ok(());
         }
@@ -282,7 +285,7 @@ impl<'a> ProposedConfig<'a> {
 
     /// Finds the schema files that are named by version numbers, such as `click/1.0.0.yaml`, and prepares the rules
     /// that make them versions of one subject. If those rules are active, aliases such as `latest.yaml` are excluded.
-    fn find_versions(&mut self, has_versions_flag: bool) -> Result<(), Error> {
+    fn find_versions(&mut self, has_versions_flag: bool) -> Result<(), Failure> {
         let search = self.search()?;
         let listed_schemas = search.list(&FileTree::Disk, "", self.folder)?.schemas;
         let mut schema_files: BTreeSet<_> = listed_schemas.iter().map(|schema| schema.path().to_owned()).collect();
@@ -321,9 +324,9 @@ impl<'a> ProposedConfig<'a> {
 
     /// Adds the folders of the repository that supply imports to `include`, and notes which of them are vendored.
     /// Returns the imports that are still missing.
-    fn find_imports(&mut self) -> Result<MissingImports, Error> {
+    fn find_imports(&mut self) -> Result<MissingImports, Failure> {
         let find_missing_imports = |draft: &Self| {
-            Ok::<_, Error>(MissingImports::find(draft.search()?.list(&FileTree::Disk, "", draft.folder)?))
+            Ok::<_, Failure>(MissingImports::find(draft.search()?.list(&FileTree::Disk, "", draft.folder)?))
         };
         let mut missing = find_missing_imports(self)?;
         while let Some(folder) = missing.find_supplier(&self.files, &self.include) {
@@ -375,12 +378,12 @@ impl<'a> ProposedConfig<'a> {
         }
     }
 
-    fn require_schemas(&self) -> Result<(), Error> {
+    fn require_schemas(&self) -> Result<(), Failure> {
         let search = self.search()?;
         let listing = search.list(&FileTree::Disk, "", self.folder)?;
         if listing.schemas.is_empty() {
             let advise =
-                |why: Error| why.kind.because(format!("{why}; export schemas from your code as in {CODE_RECIPE}"));
+                |why: Failure| why.kind.because(format!("{why}; export schemas from your code as in {CODE_RECIPE}"));
             listing.rest.filled(self.folder).map_err(advise)?;
         }
         Ok(())
@@ -406,14 +409,14 @@ impl<'a> ProposedConfig<'a> {
         }
     }
 
-    fn search_by(&self, text: &str) -> Result<FileSearch, Error> {
+    fn search_by(&self, text: &str) -> Result<FileSearch, Failure> {
         Ok(FileSearch {
             project: Project::of_text(&self.folder.join(PROJECT_FILE), text.to_owned(), None)?,
             ..FileSearch::default()
         })
     }
 
-    fn search(&self) -> Result<FileSearch, Error> {
+    fn search(&self) -> Result<FileSearch, Failure> {
         let declared = self.build.roots.iter().chain(&self.include).map(|root| relative(root, &self.top));
         let top_level = line("include", declared.collect(), "") + &self.pulled.context_line() + &self.exclusions();
         self.search_by(&(top_level + self.unwrapping() + &self.rules(false)))
@@ -433,7 +436,7 @@ impl<'a> ProposedConfig<'a> {
     /// Returns a description of each file whose subjects the new `registrar.toml` changes. `after` has the new
     /// subjects, which are compared with those of a push without that file. The changes are also printed if an outer
     /// project covers the folder, since only then is an earlier push likely.
-    fn changed_subjects(&self, units: &[SchemaNode], after: &Subjects) -> Result<Vec<String>, Error> {
+    fn changed_subjects(&self, units: &[SchemaNode], after: &Subjects) -> Result<Vec<String>, Failure> {
         let compare = |search: &FileSearch| match read_tree(search, &[self.folder.to_owned()], &Silent) {
             Ok(graph) => changed_subjects(&subjects_of(&graph.units), after),
             Err(why) => vec![format!("the subjects of an earlier push are unknown: {why}")],

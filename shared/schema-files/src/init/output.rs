@@ -1,7 +1,7 @@
 //! `ProjectFile`: the `registrar.toml` that `init` proposes. Writing it replaces those that `pull` has created.
 
 use crate::files::tree::{real_path, relative};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_text::{FilePermissions, replace_file};
 use std::fs::{self, File};
 use std::io::Write;
@@ -22,7 +22,7 @@ pub struct ProjectFile {
 impl ProjectFile {
     /// Writes the new `registrar.toml` to `path`, and removes the unedited ones from `pull` that it replaces. It fails
     /// rather than overwrite any other file at `path`.
-    pub fn write(&self, path: &Path, reporter: &dyn Reporter) -> Result<(), Error> {
+    pub fn write(&self, path: &Path, reporter: &dyn Reporter) -> Result<(), Failure> {
         let real = real_path(path)?;
         let written = if self.replaces.contains(&real) {
             replace_file(path, self.text.as_bytes(), FilePermissions::Kept)

@@ -7,7 +7,7 @@ use crate::project::graph::SchemaNode;
 use crate::project::graph::read_tree;
 use crate::project::search::FileSearch;
 use crate::project::subjects::record_of;
-use registrar_client::{Error, Silent};
+use registrar_client::{Failure, Silent};
 use registrar_model::{SchemaType, Subject};
 use std::collections::HashSet;
 use std::path::Path;
@@ -97,7 +97,7 @@ pub enum SubjectSource {
 impl SubjectSource {
     /// Looks for the file of the project that `push` registers under the name of `subject`, in any context. Returns
     /// `None` outside a project.
-    pub fn find(search: &FileSearch, subject: &Subject) -> Result<Option<Self>, Error> {
+    pub fn find(search: &FileSearch, subject: &Subject) -> Result<Option<Self>, Failure> {
         if search.project.folder().is_none() {
             return Ok(None);
         }

@@ -5,7 +5,7 @@ use super::imports::Reader;
 use crate::files::input::{ReadReason, Syntax};
 use crate::files::text::{Import, LinkedSchema, SchemaText};
 use crate::files::tree::unreadable;
-use registrar_client::Error;
+use registrar_client::Failure;
 
 use registrar_model::{Level, Reference, Subject};
 use serde_json::Value;
@@ -70,7 +70,7 @@ impl Layout {
     /// Finds the folders that each stand for one subject. Their only schema files are versions, such as `v1.proto`, and
     /// the manifest `subject.json`, which must have no unknown key. With `needs_manifest`, versions alone are not
     /// enough.
-    pub(crate) fn find(reader: &Reader<'_>, files: &[PathBuf], needs_manifest: bool) -> Result<Self, Error> {
+    pub(crate) fn find(reader: &Reader<'_>, files: &[PathBuf], needs_manifest: bool) -> Result<Self, Failure> {
         let mut folders = BTreeMap::<&Path, Vec<&PathBuf>>::new();
         for file in files.iter().filter(|file| Syntax::of(file).is_some()) {
             folders.entry(file.parent().unwrap_or(file)).or_default().push(file);
@@ -144,7 +144,7 @@ impl Layout {
 
     /// Returns a schema together with its imports. They are the references that `subject.json` lists for this version.
     /// If it lists none, they are looked up among the surrounding files.
-    pub(crate) fn link(&self, reader: &mut Reader<'_>, own: Rc<SchemaText>) -> Result<LinkedSchema, Error> {
+    pub(crate) fn link(&self, reader: &mut Reader<'_>, own: Rc<SchemaText>) -> Result<LinkedSchema, Failure> {
         let steps = self.folder_of(own.path()).zip(number_of(own.path())).map(|(folder, number)| folder.steps(number));
         let Some(mut steps) = steps.filter(|steps| !steps.is_empty()) else { return Ok(reader.link(own)?) };
         let mut references = Vec::new();

@@ -4,7 +4,7 @@ use crate::files::tree::{FileTree, real_path};
 use crate::project::config::{Names, Project, PulledRules};
 use crate::project::graph::{SchemaNode, read_tree};
 use crate::project::search::FileSearch;
-use registrar_client::{Error, Silent};
+use registrar_client::{Failure, Silent};
 use registrar_model::{SchemaType, Subject};
 use std::path::{Path, PathBuf};
 
@@ -17,7 +17,7 @@ pub(super) struct Destination {
 }
 
 impl Destination {
-    pub(super) fn find(folder: &Path, environment: Option<&str>) -> Result<Self, Error> {
+    pub(super) fn find(folder: &Path, environment: Option<&str>) -> Result<Self, Failure> {
         let folder = real_path(folder)?;
         let project = Project::find(None, &folder, None)?;
         let is_inside = project.folder().is_some_and(|top| folder.starts_with(top));
@@ -29,7 +29,7 @@ impl Destination {
     /// Returns the project's schemas in the destination folder, which already have subjects. Of numbered version files,
     /// only the newest counts. A folder below a root may be meant for copies, so there a file counts only if its rule
     /// names subjects or has `versions`.
-    pub(super) fn read_owners(&self) -> Result<Vec<SchemaNode>, Error> {
+    pub(super) fn read_owners(&self) -> Result<Vec<SchemaNode>, Failure> {
         let project = &self.search.project;
         let Some(top) = project.folder() else { return Ok(Vec::new()) };
         let mut paths = Vec::new();

@@ -9,7 +9,7 @@ use crate::files::text::LinkedSchema;
 use crate::files::tree::FileTree;
 use crate::project::imports::Reader;
 use crate::review::registered;
-use registrar_client::Error;
+use registrar_client::Failure;
 use std::path::Path;
 
 /// Returns whether the existing file at `path` is meant as a schema, although it need not be a valid one. JSON and YAML
@@ -31,7 +31,7 @@ fn read_linked(reader: &mut Reader<'_>, path: &Path) -> Option<LinkedSchema> {
 
 impl Pull<'_> {
     /// Marks each file as kept whose path already has a schema that means the same, so that its comments stay.
-    pub(super) async fn keep_equal_files(&mut self, destination: &Destination) -> Result<(), Error> {
+    pub(super) async fn keep_equal_files(&mut self, destination: &Destination) -> Result<(), Failure> {
         let project = &destination.search.project;
         let roots = [std::slice::from_ref(&destination.folder), project.roots(), project.include()].concat();
         let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), roots);

@@ -4,7 +4,7 @@ use super::{Pull, PulledFile, RequestedSchema};
 use crate::files::text::{LinkedSchema, SchemaText};
 use crate::review::{VERSION_PROPERTY, count_and_name, registered};
 use registrar_api::{SchemaReference, SchemaString};
-use registrar_client::{Error, ReferencedVersion, Whole, calls};
+use registrar_client::{Failure, ReferencedVersion, Whole, calls};
 use registrar_formats::json_text::indented;
 use registrar_formats::{Schema, Strictness, parse};
 use registrar_model::{Reference, SchemaType, Subject};
@@ -15,7 +15,7 @@ use std::rc::Rc;
 impl Pull<'_> {
     /// Fetches a version of each subject in `selection`, with all schemas that it refers to. A version is a number or
     /// `latest`. No file is written yet.
-    pub async fn fetch(&mut self, selection: &[(String, String)]) -> Result<(), Error> {
+    pub async fn fetch(&mut self, selection: &[(String, String)]) -> Result<(), Failure> {
         self.has_numbered_version = selection.iter().any(|(_, version)| version != "latest");
 
         let fetch = async |(position, (subject, version)): (usize, &(String, String))| {
@@ -30,13 +30,13 @@ impl Pull<'_> {
         Ok(())
     }
 
-    async fn fetch_requested(&self, subject: &Subject, version: &str) -> Result<RequestedSchema, Error> {
-        let located = |why: Error| why.kind.because(format!("{subject}@{version}: {why}"));
+    async fn fetch_requested(&self, subject: &Subject, version: &str) -> Result<RequestedSchema, Failure> {
+        let located = |why: Failure| why.kind.because(format!("{subject}@{version}: {why}"));
         let call = calls::version(subject, version).read_as::<SchemaString<'static>>();
-        let Whole { typed: response, json } = self.client.schema(call).await.map_err(Error::from).map_err(located)?;
+        let Whole { typed: response, json } = self.client.schema(call).await.map_err(located)?;
         let language = registered::language_of(&response, &format!("{subject}@{version}"))?;
 
-        let referenced = self.client.typed().referenced_versions(Some(&subject.to_string()), &response).await;
+        let referenced = self.client.referenced_versions(Some(&subject.to_string()), &response).await;
         let mut imports = Vec::new();
         for ReferencedVersion { name, subject, version, schema, contract } in referenced.map_err(located)? {
             let file = self.file_of(&subject, &version.to_string(), schema).await?;
@@ -53,7 +53,7 @@ impl Pull<'_> {
         subject: &Subject,
         asked: &str,
         response: SchemaString<'static>,
-    ) -> Result<PulledFile, Error> {
+    ) -> Result<PulledFile, Failure> {
         let source = format!("{subject}@{}", response.version.map_or(asked.to_owned(), |number| number.to_string()));
         let schema = Rc::new(registered::text_of(&response, source.clone())?);
         let source_of = |reference: &SchemaReference<'_>| {
@@ -80,7 +80,7 @@ impl Pull<'_> {
         own: Rc<SchemaText>,
         subject: &Subject,
         references: Vec<SchemaReference<'_>>,
-    ) -> Result<String, Error> {
+    ) -> Result<String, Failure> {
         let text = match own.schema_type {
             SchemaType::Protobuf => match parse(SchemaType::Protobuf, &own.text, &[], Strictness::Existing) {
                 Ok(Schema::Protobuf(file)) if own.text.contains("= -") => {

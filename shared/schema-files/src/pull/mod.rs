@@ -19,7 +19,7 @@ use crate::project::config::PulledChecks;
 use crate::review::count_and_name;
 use destination::Destination;
 use registrar_client::Workers;
-use registrar_client::{Error, RegistryClient, Reporter};
+use registrar_client::{Failure, RegistryClient, Reporter};
 use registrar_formats::NamedText;
 use registrar_formats::json_text::indented;
 use registrar_formats::protobuf::built_in_text;
@@ -130,7 +130,7 @@ impl RequestedSchema {
 
     /// Gives the requested schema and each of its imports a path in the folder. On entry, an import's `file` is the
     /// name of its reference. JSON Schemas, including the requested one, are placed where their `$ref`s lead.
-    fn placed(language: SchemaType, mut requested_file: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Error> {
+    fn placed(language: SchemaType, mut requested_file: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Failure> {
         requested_file.file =
             with_extension(&names::make_safe_path(Subject::parse(&requested_file.subject).name()), language);
         check_inside(Path::new(&requested_file.file), &requested_file.source)?;
@@ -168,7 +168,7 @@ impl RequestedSchema {
     /// Returns the text of this JSON Schema, with the documents that it refers to by URL embedded, so that a validator
     /// need not fetch them. Returns `None` if there are none, or if the subjects of all those documents are in `asked`,
     /// which has the subjects that the user has named.
-    fn bundle(&self, asked: &HashSet<&String>) -> Result<Option<String>, Error> {
+    fn bundle(&self, asked: &HashSet<&String>) -> Result<Option<String>, Failure> {
         if self.imports.iter().all(|one| one.url.is_none() || asked.contains(&one.pulled.subject)) {
             return Ok(None);
         }
@@ -188,7 +188,7 @@ fn with_extension(name: &str, language: SchemaType) -> String {
 }
 
 /// Fails if `path` could lead out of the output folder on any operating system, or has a hidden name such as `.git`.
-fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
+fn check_inside(path: &Path, source: &str) -> Result<(), Failure> {
     let is_plain = |part: Component<'_>| {
         let name = part.as_os_str().to_string_lossy();
         matches!(part, Component::Normal(_))
@@ -225,7 +225,7 @@ impl<'a> Pull<'a> {
     }
 
     /// Collects the requested schemas and their imports in `self.files`, so that a shared file is written only once.
-    async fn merge(&mut self, requested: &[RequestedSchema]) -> Result<(), Error> {
+    async fn merge(&mut self, requested: &[RequestedSchema]) -> Result<(), Failure> {
         let requested_texts: HashSet<_> = requested.iter().map(|schema| &schema.own.text).collect();
         for schema in requested {
             for RequiredFile { pulled, is_found_by_id, .. } in &schema.imports {
@@ -290,7 +290,7 @@ impl<'a> Pull<'a> {
         }
     }
 
-    async fn add_file(&mut self, mut pulled: PulledFile) -> Result<(), Error> {
+    async fn add_file(&mut self, mut pulled: PulledFile) -> Result<(), Failure> {
         let path = PathBuf::from(&pulled.file);
         check_inside(&path, &pulled.source)?;
         pulled.file = with_slashes(&path);
@@ -305,7 +305,7 @@ impl<'a> Pull<'a> {
 
     /// Chooses the earlier of two versions that belong at the same path. Fails unless the later one differs only in
     /// the way in which a producer's serializer rewrites a schema.
-    async fn authored(&self, mut both: [PulledFile; 2]) -> Result<PulledFile, Error> {
+    async fn authored(&self, mut both: [PulledFile; 2]) -> Result<PulledFile, Failure> {
         both.sort_by_key(|one| one.version);
         let [earlier, later] = both;
         if !self.is_spelling_of(&later, &earlier).await? {
@@ -358,7 +358,7 @@ impl<'a> Pull<'a> {
     /// A tree (`is_tree`) is a pull that is meant to be pushed again, so each subject gets exactly one file, and the
     /// files of an existing project are reused. With `replaces`, pulling the latest version of a subject that the
     /// project has makes the pull a tree too.
-    async fn place_files(&mut self, destination: &mut Destination, replaces: bool) -> Result<(), Error> {
+    async fn place_files(&mut self, destination: &mut Destination, replaces: bool) -> Result<(), Failure> {
         let mut requested = std::mem::take(&mut self.asked);
 
         let mut project_nodes = Vec::new();

@@ -19,7 +19,7 @@ use crate::project::graph::SchemaNode;
 use crate::review::compare_spelling;
 use crate::review::own_text::has_own_text_of;
 use crate::review::registered::{self, HistoryDepth};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_formats::json_text::indented;
 use registrar_formats::review::Likeness;
 use registrar_model::SchemaType;
@@ -29,7 +29,7 @@ use std::path::{Path, PathBuf};
 
 /// Returns whether a project's file already means the same as a registered version. A difference in a referenced schema
 /// does not count, because it belongs to the file of that schema.
-pub(super) fn is_up_to_date(file: &LinkedSchema, version: &LinkedSchema) -> Result<bool, Error> {
+pub(super) fn is_up_to_date(file: &LinkedSchema, version: &LinkedSchema) -> Result<bool, Failure> {
     Ok(compare_spelling(version, file)? != Likeness::Different
         || (!version.imports.is_empty() && has_own_text_of(version, file)))
 }
@@ -63,7 +63,7 @@ impl Pull<'_> {
         requested: &[RequestedSchema],
         project_nodes: &[SchemaNode],
         destination: &mut Destination,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         let files = std::mem::take(&mut self.files);
         let placed_subjects = self.refresh_project_files(&files, project_nodes, destination).await?;
 
@@ -100,7 +100,7 @@ impl Pull<'_> {
 
     /// Adds `file` to the pull, unless the pull already has a file at that path. In that case it fails if the existing
     /// file does not stand for all subjects of `file`.
-    fn add_unless_present(&mut self, file: PulledFile) -> Result<(), Error> {
+    fn add_unless_present(&mut self, file: PulledFile) -> Result<(), Failure> {
         let Some(known_file) = self.files.get(Path::new(&file.file)) else {
             self.files.insert(PathBuf::from(&file.file), file);
             return Ok(());
@@ -119,7 +119,7 @@ impl Pull<'_> {
         files: &BTreeMap<PathBuf, PulledFile>,
         project_nodes: &[SchemaNode],
         destination: &mut Destination,
-    ) -> Result<HashSet<String>, Error> {
+    ) -> Result<HashSet<String>, Failure> {
         let by_subject: HashMap<_, _> =
             files.values().flat_map(|file| file.subjects.iter().map(move |subject| (subject, file))).collect();
         let mut placed_subjects = HashSet::new();
@@ -151,7 +151,7 @@ impl Pull<'_> {
         unit: &SchemaNode,
         pulled_by_subject: &HashMap<&String, &PulledFile>,
         detached_subjects: &mut HashSet<String>,
-    ) -> Result<PulledFile, Error> {
+    ) -> Result<PulledFile, Failure> {
         let local_text = &unit.schema.own;
         let mut file = PulledFile { is_of_project: true, is_kept: true, ..PulledFile::default() };
         let mut schema = unit.schema.clone();
@@ -195,7 +195,11 @@ impl Pull<'_> {
         ));
     }
 
-    async fn read_if_different(&self, pulled: &PulledFile, file: &LinkedSchema) -> Result<Option<LinkedSchema>, Error> {
+    async fn read_if_different(
+        &self,
+        pulled: &PulledFile,
+        file: &LinkedSchema,
+    ) -> Result<Option<LinkedSchema>, Failure> {
         if pulled.text == file.own.text {
             return Ok(None);
         }

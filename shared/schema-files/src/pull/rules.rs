@@ -10,7 +10,7 @@ use crate::project::config::toml_text;
 use crate::project::config::{Names, PROJECT_FILE, Project, PulledRules};
 use crate::project::subjects::record_of;
 use crate::review::{GroupedWarnings, count_and_name};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_model::Subject;
 use registrar_text::name_some;
 use serde::Deserialize;
@@ -57,7 +57,7 @@ impl Destination {
     /// Removes subjects from the `subjects` lists of the loaded `registrar.toml`, except where a list would become
     /// empty. That includes the lists of all environments, because a subject's new rule applies in each of them. The
     /// rest of the text stays as it is, and nothing is written to the disk.
-    pub(super) fn remove_subjects(&mut self, removed: &HashSet<String>) -> Result<(), Error> {
+    pub(super) fn remove_subjects(&mut self, removed: &HashSet<String>) -> Result<(), Failure> {
         let project = &self.search.project;
         let Some(path) = project.file() else { return Ok(()) };
         if removed.is_empty() {
@@ -122,7 +122,7 @@ impl Destination {
         files: &[&PulledFile],
         selection: &HashSet<String>,
         may_create: bool,
-    ) -> Result<Option<(PathBuf, String)>, Error> {
+    ) -> Result<Option<(PathBuf, String)>, Failure> {
         let project = &self.search.project;
         let path = project.folder().unwrap_or(&self.folder).join(PROJECT_FILE);
         let text = if project.exists() {
@@ -172,21 +172,15 @@ impl Destination {
 
         if let Some(mut rules) = PulledRules::parse(project.text()) {
             for file in files.iter().filter(|file| !file.is_of_project && self.is_pushed(&file.file)) {
-                let rule = if rules.names_only_subjects {
-                    PulledRule { subjects: file.subjects.clone(), ..PulledRule::default() }
-                } else {
-                    file.rule(selection)
-                };
+                let rule = file.rule(selection);
                 if rule.has_settings() || !self.keeps_subjects(file) {
                     added.add_file(&file.file, rule);
                 }
             }
             rules.merge(added, &below);
 
-            if !rules.names_only_subjects {
-                for (file, checks) in files.iter().filter_map(|file| Some((file, file.checks?))) {
-                    rules.set_checks(&relative(&self.folder.join(&file.file), top), checks);
-                }
+            for (file, checks) in files.iter().filter_map(|file| Some((file, file.checks?))) {
+                rules.set_checks(&relative(&self.folder.join(&file.file), top), checks);
             }
             return rules.to_text();
         }

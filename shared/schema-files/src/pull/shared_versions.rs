@@ -2,7 +2,7 @@
 
 use super::{Pull, PulledFile, RequestedSchema};
 use crate::review::{compare_spelling, count_and_name, registered};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_formats::review::Likeness;
 use registrar_model::SchemaType;
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -25,7 +25,7 @@ impl Pull<'_> {
     }
 
     /// Gives all imports of one file the same version, and warns of the importers that a push would move to it.
-    pub(super) async fn align_imports(&self, requested: &mut [RequestedSchema]) -> Result<(), Error> {
+    pub(super) async fn align_imports(&self, requested: &mut [RequestedSchema]) -> Result<(), Failure> {
         let own_slots: HashSet<_> = requested.iter().map(|schema| self.slot_of(&schema.own)).collect();
         for importer in requested.iter_mut().filter(|schema| schema.language == SchemaType::Avro) {
             // An Avro file finds a type by its name, so the selected file serves as the import.
@@ -50,7 +50,7 @@ impl Pull<'_> {
 
     /// Returns the newest fetched version for each slot. If a schema imports an older one that differs from it only in
     /// a producer's spelling, that older text is the author's, and is chosen instead.
-    async fn choose_versions(&self, requested: &[RequestedSchema]) -> Result<HashMap<Slot, PulledFile>, Error> {
+    async fn choose_versions(&self, requested: &[RequestedSchema]) -> Result<HashMap<Slot, PulledFile>, Failure> {
         let mut chosen = HashMap::<Slot, &PulledFile>::new();
         for file in requested.iter().flat_map(RequestedSchema::files) {
             let newest = chosen.entry(self.slot_of(file)).or_insert(file);
@@ -74,7 +74,7 @@ impl Pull<'_> {
         Ok(chosen.into_iter().map(|(slot, file)| (slot, file.clone())).collect())
     }
 
-    pub(super) async fn is_spelling_of(&self, later: &PulledFile, earlier: &PulledFile) -> Result<bool, Error> {
+    pub(super) async fn is_spelling_of(&self, later: &PulledFile, earlier: &PulledFile) -> Result<bool, Failure> {
         let read = async |one: &PulledFile| registered::numbered(self.client, &one.subject, one.version).await;
         Ok(compare_spelling(&read(later).await?, &read(earlier).await?)? != Likeness::Different)
     }

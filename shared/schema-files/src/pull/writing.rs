@@ -6,19 +6,19 @@ use super::{Pull, PulledFile, names};
 use crate::files::input::Syntax;
 use crate::files::tree::{real_path, relative};
 use crate::review::GroupedWarnings;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_text::{FilePermissions, replace_file};
 use std::fs;
 use std::path::Path;
 
-fn error_at(path: &Path, why: &dyn std::fmt::Display) -> Error {
-    Error::from(format!("{}: {why}", path.display()))
+fn error_at(path: &Path, why: &dyn std::fmt::Display) -> Failure {
+    Failure::from(format!("{}: {why}", path.display()))
 }
 
 impl Pull<'_> {
     /// Writes the files that are not kept. It warns of each changed file whose subject the user has not selected, since
     /// it may have had edits that were not pushed, and of each new file whose name is not that of a schema.
-    fn write_files(&self, folder: &Path) -> Result<(), Error> {
+    fn write_files(&self, folder: &Path) -> Result<(), Failure> {
         let warnings = GroupedWarnings::default();
         let mut written = Ok(());
         for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
@@ -56,7 +56,7 @@ impl Pull<'_> {
     }
 
     /// Fails if writing to `path` in `folder` would follow a link, or overwrite something that must stay.
-    fn check_target(&self, folder: &Path, path: &Path, pulled: &PulledFile, replaces: bool) -> Result<(), Error> {
+    fn check_target(&self, folder: &Path, path: &Path, pulled: &PulledFile, replaces: bool) -> Result<(), Failure> {
         for ancestor in path.ancestors().filter(|ancestor| ancestor.file_name().is_some()) {
             let on_disk = folder.join(ancestor);
             if on_disk.is_symlink() {
@@ -91,7 +91,7 @@ impl Pull<'_> {
         folder: &Path,
         environment: Option<&str>,
         replaces: bool,
-    ) -> Result<Vec<PulledFile>, Error> {
+    ) -> Result<Vec<PulledFile>, Failure> {
         let mut destination = Destination::find(folder, environment)?;
         self.place_files(&mut destination, replaces).await?;
         self.keep_equal_files(&destination).await?;

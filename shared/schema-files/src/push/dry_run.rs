@@ -7,12 +7,12 @@ use super::step::ForcedPast;
 use super::{FoundVersion, Plan, PlanError, Push, Step};
 use crate::project::config::settings::Settings;
 use crate::review::registered;
-use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck, breaks_rules};
+use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck};
 use http::StatusCode;
 use registrar_api::Validation;
 use registrar_client::calls::{Setting, rules};
 use registrar_client::view;
-use registrar_client::{Call, Error, Transport, is_unknown_route};
+use registrar_client::{Call, Failure, Transport, is_unknown_route};
 use registrar_model::Level;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -28,12 +28,17 @@ struct OptionalRequest {
 impl OptionalRequest {
     /// Sends `call`, and returns `None` if the registry lacks the route, denies it, finds nothing, or finds the body
     /// too large. After a missing route or a denial, no further call is sent. `what` names the check in the warning.
-    async fn send<T: DeserializeOwned>(&self, push: &Push<'_>, what: &str, call: Call<T>) -> Result<Option<T>, Error> {
+    async fn send<T: DeserializeOwned>(
+        &self,
+        push: &Push<'_>,
+        what: &str,
+        call: Call<T>,
+    ) -> Result<Option<T>, Failure> {
         if self.is_given_up.get() {
             return Ok(None);
         }
-        let response = push.client.typed().respond(&call).await?;
-        match push.client.typed().read(&call, &response) {
+        let response = push.client.respond(&call).await?;
+        match push.client.read(&call, &response) {
             Ok(found) => return Ok(Some(found)),
             Err(_) if is_unknown_route(&response) => self.is_given_up.set(true),
             Err(_) if response.status() == StatusCode::PAYLOAD_TOO_LARGE => {}
@@ -84,7 +89,7 @@ impl Push<'_> {
         Ok(())
     }
 
-    async fn try_out(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
+    async fn try_out(&self, step: &mut Step, requests: &Requests) -> Result<(), Failure> {
         let verdict = self.check_step(step, requests).await?;
         if step.adds_version() && verdict != RegistryVerdict::Refuses {
             Box::pin(self.add_losses_and_hazards(step, verdict)).await?;
@@ -114,7 +119,7 @@ impl Push<'_> {
     /// The registry may still lack the earlier files, so compatibility is checked locally, and the registry's dry run
     /// judges everything else. A break that an `accept` entry allows must be forced, which needs a registry with dry
     /// runs.
-    async fn check_version_file(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Error> {
+    async fn check_version_file(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Failure> {
         let dry_run = self.request_dry_run(step, requests).await?;
         if let Some(finding) = self.find_mode_refusal(step, requests).await? {
             return Ok(RegistryVerdict::of_finding(step, finding));
@@ -147,7 +152,7 @@ impl Push<'_> {
 
     /// Finds out whether the registry would accept the version or settings that `step` plans to write, by a dry run if
     /// it offers one. Any objections are put into the step's report.
-    async fn check_step(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Error> {
+    async fn check_step(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Failure> {
         if !step.adds_version() {
             return self.check_refusal(step, None, requests).await;
         }
@@ -187,7 +192,7 @@ impl Push<'_> {
         step: &mut Step,
         verdict: Option<&Validation>,
         requests: &Requests,
-    ) -> Result<RegistryVerdict, Error> {
+    ) -> Result<RegistryVerdict, Failure> {
         if let Some(finding) = self.find_mode_refusal(step, requests).await? {
             return Ok(RegistryVerdict::of_finding(step, finding));
         }
@@ -210,7 +215,7 @@ impl Push<'_> {
 
     /// Makes a dry run of a step that is to be registered with `force`, and refuses the step if that fails, as when
     /// the caller lacks the permission to force.
-    async fn try_forced(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
+    async fn try_forced(&self, step: &mut Step, requests: &Requests) -> Result<(), Failure> {
         let is_in_series = self.graph.units[step.unit].settings.version.is_some();
         match self.request_dry_run(step, requests).await? {
             Some(forced) if !forced.is_valid => step.refuse(self.check_compatibility(step, Some(&forced)).await?),
@@ -237,15 +242,12 @@ impl Push<'_> {
         rules::validate(&step.subject, body).flag("normalize", unit.is_normalized())
     }
 
-    /// Asks the registry for a dry run of a step's registration. Returns `None` if the registry makes none. An old
-    /// server ignores the settings and imports that the push has yet to write, so its result counts only if all imports
-    /// are registered, and it does not refuse the schema for compatibility alone.
-    async fn request_dry_run(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
-        let unit = &self.graph.units[step.unit];
+    /// Asks the registry for a dry run of a step's registration. Returns `None` if the registry makes none.
+    async fn request_dry_run(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Failure> {
         let call = self.validation(step, DryRunKind::AsPlanned);
         let verdict = if step.is_forced() {
             // Without the permission to force, the push must end before its first write.
-            Some(self.client.typed().call(call).await?)
+            Some(self.client.call(call).await?)
         } else {
             requests.dry_runs.send(self, "content rules", call).await?
         };
@@ -253,16 +255,11 @@ impl Push<'_> {
             self.is_known_registrar.set(true);
         }
 
-        // Releases before 0.4.0 ignore what is pending, but know their content rules.
-        let verdict = verdict.filter(|one| {
-            one.used_pending.is_some()
-                || (self.are_registered(&unit.imports) && (one.is_compatible != Some(false) || breaks_rules(one)))
-        });
         requests.untried.update(|count| count + usize::from(verdict.is_none()));
         Ok(verdict)
     }
 
-    async fn find_mode_refusal(&self, step: &Step, requests: &Requests) -> Result<Option<Finding>, Error> {
+    async fn find_mode_refusal(&self, step: &Step, requests: &Requests) -> Result<Option<Finding>, Failure> {
         if !step.is_change() {
             return Ok(None);
         }
@@ -295,7 +292,7 @@ impl Push<'_> {
 
     /// Returns the report on a step's schema. If the registry's `dry_run` has refused it, the report explains why.
     /// Otherwise the schema is validated here, and compared with the subject's versions.
-    async fn check_compatibility(&self, step: &Step, dry_run: Option<&Validation>) -> Result<SchemaReport, Error> {
+    async fn check_compatibility(&self, step: &Step, dry_run: Option<&Validation>) -> Result<SchemaReport, Failure> {
         let unit = &self.graph.units[step.unit];
         let check = SubjectCheck {
             settings: self.settings_for_check(step),

@@ -8,7 +8,7 @@ use crate::project::graph::SchemaNode;
 use crate::review::{IdleRules, RegistryRules, SubjectRules, UnappliedRules};
 use registrar_api::ErrorCode;
 use registrar_client::view::{self, Absence, ConfigRules, Rules, ScopeConfig, rule_name};
-use registrar_client::{Error, ErrorKind, Transport, calls, scopes_above};
+use registrar_client::{ErrorKind, Failure, Transport, calls, scopes_above};
 use registrar_explain::hazards::{Contract, encryption_note, encryption_note_on, find_ignored_tags};
 use registrar_explain::{REGISTRY_FLAGS, SOURCE_FLAGS};
 use registrar_model::{ContextName, JavaString, Rule, Subject};
@@ -61,7 +61,7 @@ impl Push<'_> {
         plan: &[Step],
         project: &Project,
         is_whole_project: bool,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         let renewed_subjects: HashSet<_> = plan.iter().filter(|step| step.adds_version()).map(Step::target).collect();
         let carries_records = self.record_carriers(plan);
         let mut foreign = ForeignRuleSearch::new(self, project, plan)?;
@@ -158,7 +158,7 @@ impl Push<'_> {
     ) -> Vec<(Subject, ConfigRules)> {
         let mut found = Vec::new();
         for scope in scopes_above(&Subject::new(context.clone(), "")) {
-            match self.client.typed().call(view::config_in_force(&scope)).await.and_then(|config| config.rules()) {
+            match self.client.call(view::config_in_force(&scope)).await.and_then(|config| config.rules()) {
                 Ok(rules) => found.push((scope, rules)),
                 Err(why) if Absence::is_missing(&why) => {}
                 Err(why) if why.is_forbidden() => {
@@ -204,9 +204,9 @@ impl Push<'_> {
     /// do.
     async fn check_kek(&self, kek: &str, rule: &str, effect: &str) {
         let reporter = self.options.reporter;
-        match self.client.typed().call(calls::key_registry::kek(kek)).await {
+        match self.client.call(calls::key_registry::kek(kek)).await {
             Ok(_) => {}
-            Err(Error { kind: ErrorKind::Refused { code: Some(ErrorCode::KekOrDekNotFound), .. }, .. }) => {
+            Err(Failure { kind: ErrorKind::Refused { code: Some(ErrorCode::KekOrDekNotFound), .. }, .. }) => {
                 let create = Command::new("keks create", &[kek])
                     .flag("--kms-type", "TYPE")
                     .flag("--kms-key-id", "KEY")

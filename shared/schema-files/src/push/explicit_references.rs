@@ -3,7 +3,7 @@
 use crate::files::text::LinkedSchema;
 use crate::review::registered;
 use registrar_api::SchemaReference;
-use registrar_client::{Error, ErrorKind, RegistryClient};
+use registrar_client::{ErrorKind, Failure, RegistryClient};
 use registrar_model::{Reference, Subject};
 use std::rc::Rc;
 
@@ -22,7 +22,7 @@ pub(super) async fn numbered(
     client: &RegistryClient,
     user: &str,
     given: &[GivenReference],
-) -> Result<Vec<SchemaReference<'static>>, Error> {
+) -> Result<Vec<SchemaReference<'static>>, Failure> {
     let mut all = Vec::new();
     for GivenReference { name, subject, version } in given.iter().cloned() {
         let mut one = Reference { name, subject, version: version.unwrap_or(-1) };
@@ -47,7 +47,7 @@ impl GivenReference {
         subject: &str,
         given: &[Self],
         schema: LinkedSchema,
-    ) -> Result<LinkedSchema, Error> {
+    ) -> Result<LinkedSchema, Failure> {
         if given.is_empty() {
             return Ok(schema);
         }

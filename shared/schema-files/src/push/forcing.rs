@@ -8,7 +8,7 @@ use crate::review::registered;
 use crate::review::{Approval, Finding, SchemaReport, SchemaResult, breaks_rules, with_exposed_fields};
 use registrar_access::Action::{RegisterSchema, UpdateConfig};
 use registrar_api::Validation;
-use registrar_client::{Error, ErrorKind, Transport};
+use registrar_client::{ErrorKind, Failure, Transport};
 use registrar_explain::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS};
 use registrar_model::Level;
 use registrar_text::Command;
@@ -50,10 +50,10 @@ impl RegistryVerdict {
 impl Push<'_> {
     /// Returns whether registering with `force` would overcome the refusal in `verdict`, the result of a dry run. If a
     /// content rule refuses, a second dry run finds out, because only the registry knows which rules allow forcing.
-    pub(super) async fn can_force(&self, step: &Step, verdict: Option<&Validation>) -> Result<bool, Error> {
+    pub(super) async fn can_force(&self, step: &Step, verdict: Option<&Validation>) -> Result<bool, Failure> {
         match verdict {
             Some(verdict) if breaks_rules(verdict) => {
-                Ok(self.client.typed().call(self.validation(step, DryRunKind::Forced)).await?.is_valid)
+                Ok(self.client.call(self.validation(step, DryRunKind::Forced)).await?.is_valid)
             }
             _ => Ok(verdict.is_some_and(|verdict| verdict.is_compatible == Some(false))),
         }
@@ -61,7 +61,7 @@ impl Push<'_> {
 
     /// Applies the project's `accept` entries to the findings of a planned registration. It then records in `step`
     /// whether that registration is refused, forced, or made as usual.
-    pub(super) async fn decide(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
+    pub(super) async fn decide(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Failure> {
         if verdict != RegistryVerdict::Refuses && step.report.all_findings().next().is_some() {
             self.apply_entries(step, verdict).await?;
         }
@@ -85,7 +85,7 @@ impl Push<'_> {
         Ok(())
     }
 
-    async fn apply_entries(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
+    async fn apply_entries(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Failure> {
         let node = &self.graph.units[step.unit];
         let settings = with_exposed_fields(&node.settings, &step.report);
         let old = self.predecessor(&step.subject, &settings, &node.schema).await?;
@@ -126,8 +126,8 @@ impl Push<'_> {
     /// compared with, or 0 if the subject has none. This push itself may have written that version. A step that is not
     /// forced gives `None`.
     ///
-    /// Servers before 0.8.0 ignore the parameter, so this also fails if another version is the latest by now.
-    pub(super) async fn compared_version(&self, step: &Step) -> Result<Option<u32>, Error> {
+    /// It fails if another version is the latest by now, because nothing shows whether a server honours the parameter.
+    pub(super) async fn compared_version(&self, step: &Step) -> Result<Option<u32>, Failure> {
         if !step.is_forced() {
             return Ok(None);
         }

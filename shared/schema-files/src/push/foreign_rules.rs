@@ -8,7 +8,7 @@ use crate::project::graph::SchemaNode;
 use crate::project::subjects::record_of;
 use crate::review::{ForeignRules, may_have_tags, registered};
 use registrar_client::view::{Rules, has_type, rule_tags};
-use registrar_client::{Error, calls};
+use registrar_client::{Failure, calls};
 use registrar_model::{ContextName, Rule, SchemaType, Subject};
 use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
@@ -43,7 +43,7 @@ fn selecting_by_tag(mut rules: Rules) -> Rules {
 }
 
 impl<'a> ForeignRuleSearch<'a> {
-    pub(super) fn new(push: &'a Push<'a>, project: &Project, plan: &'a [Step]) -> Result<Self, Error> {
+    pub(super) fn new(push: &'a Push<'a>, project: &Project, plan: &'a [Step]) -> Result<Self, Failure> {
         let mut of_entries = Vec::new();
         let mut known_tags = HashSet::new();
         for entry in project.entries_with_rules() {
@@ -111,7 +111,7 @@ impl<'a> ForeignRuleSearch<'a> {
         found
     }
 
-    fn note_unread(&self, why: &Error) {
+    fn note_unread(&self, why: &Failure) {
         // A caller sees only the subjects that it may read, and a refused list is no different.
         if !registered::is_denied_or_missing(why) {
             let note = format!("it is not known whether a file has left a subject that encrypts: {why}");
@@ -119,7 +119,7 @@ impl<'a> ForeignRuleSearch<'a> {
         }
     }
 
-    async fn read_abandoned(&self) -> Result<Vec<AbandonedSubject>, Error> {
+    async fn read_abandoned(&self) -> Result<Vec<AbandonedSubject>, Failure> {
         let graph = &self.push.graph;
         let pushed: HashSet<_> =
             graph.units.iter().flat_map(|unit| &unit.subjects).map(|name| Subject::parse(name)).collect();

@@ -3,7 +3,7 @@
 use super::{Push, Step};
 use crate::project::graph::SchemaNode;
 use crate::review::{ConfiguredSubject, consequence_of_violation, violation_warning};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_client::view::ScopeConfig;
 use registrar_model::Level;
 
@@ -14,8 +14,8 @@ impl Push<'_> {
         &self,
         unit: &SchemaNode,
         subject: &str,
-        config: Result<ScopeConfig, Error>,
-    ) -> Result<Option<Level>, Error> {
+        config: Result<ScopeConfig, Failure>,
+    ) -> Result<Option<Level>, Failure> {
         if let Some(wanted) = unit.settings.level {
             return Ok((config?.checks().level != Some(wanted)).then_some(wanted));
         }
@@ -91,7 +91,7 @@ impl Push<'_> {
 
 /// Returns the end of a warning about several subjects or files for which `what` is not checked. A denial names its
 /// subject, so it is not quoted, or each would need a line of its own.
-pub(super) fn unchecked_of_many(what: &str, why: &Error) -> String {
+pub(super) fn unchecked_of_many(what: &str, why: &Failure) -> String {
     if why.is_forbidden() {
         return format!("are not checked for {what}, because the registry denies a request for that");
     }

@@ -36,7 +36,7 @@ use crate::project::graph::{ImportGraph, read_files};
 use crate::project::search::FileSearch;
 use crate::review::{GroupedWarnings, Review};
 use registrar_api::SchemaReference;
-use registrar_client::{Error, RegistryClient, Reporter, Workers, calls};
+use registrar_client::{Failure, RegistryClient, Reporter, Workers, calls};
 use registrar_model::Subject;
 use serde_json::Value;
 use std::cell::{Cell, OnceCell, RefCell};
@@ -108,7 +108,7 @@ impl<'a> Push<'a> {
         search: &FileSearch,
         paths: &[PathBuf],
         options: PushOptions,
-    ) -> Result<Self, Error> {
+    ) -> Result<Self, Failure> {
         Self::of_files(client, &FileTree::Disk, search, paths, options)
     }
 
@@ -118,7 +118,7 @@ impl<'a> Push<'a> {
         search: &FileSearch,
         paths: &[PathBuf],
         options: PushOptions,
-    ) -> Result<Self, Error> {
+    ) -> Result<Self, Failure> {
         let mut graph = read_files(tree, search, paths, options.reporter)?;
         let unused_copies = graph.unused_copies();
         graph.mark_copies(search, Vec::new())?;
@@ -144,7 +144,7 @@ impl<'a> Push<'a> {
         }
     }
 
-    async fn subjects_of_context(&self) -> Result<Vec<String>, Error> {
+    async fn subjects_of_context(&self) -> Result<Vec<String>, Failure> {
         let context = &self.graph.context;
         let prefix = (!context.is_default()).then(|| Subject::new(context.clone(), "").to_string());
         let mut all = self.client.list(calls::subjects().with_each("subjectPrefix", prefix)).await?;
@@ -158,7 +158,7 @@ impl<'a> Push<'a> {
         &self,
         label: &'static str,
         steps: Vec<&mut Step>,
-        work: impl AsyncFn(&mut Step) -> Result<(), Error>,
+        work: impl AsyncFn(&mut Step) -> Result<(), Failure>,
     ) -> Result<(), PlanError> {
         let mut waves = BTreeMap::<_, Vec<_>>::new();
         let mut turns = HashMap::<_, usize>::new();
@@ -184,7 +184,7 @@ impl<'a> Push<'a> {
     }
 
     /// Returns the subjects that the registry has in the project's context, and that belong to no file of this push.
-    pub async fn subjects_without_files(&self) -> Result<Vec<String>, Error> {
+    pub async fn subjects_without_files(&self) -> Result<Vec<String>, Failure> {
         let mut names = self.subjects_of_context().await?;
         let known: HashSet<_> = self.graph.units.iter().flat_map(|unit| &unit.subjects).collect();
         names.retain(|name| !known.contains(name));

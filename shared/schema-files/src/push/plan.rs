@@ -2,7 +2,7 @@
 
 use super::step::{Action, Step};
 use crate::review::SchemaReport;
-use registrar_client::{Error, Failure};
+use registrar_client::Failure;
 use std::collections::HashMap;
 
 /// What a push does with each schema and subject, imports first. Computing it writes nothing, and carrying it out needs
@@ -34,11 +34,11 @@ pub enum PlanError {
         /// The subject of the step.
         subject: String,
         /// The error of the request.
-        cause: Error,
+        cause: Failure,
     },
     /// The registry's subjects cannot be listed.
     #[error("{0}")]
-    Subjects(Error),
+    Subjects(Failure),
 }
 
 impl Plan {
@@ -74,15 +74,9 @@ impl Plan {
     }
 }
 
-impl From<PlanError> for Error {
+impl From<PlanError> for Failure {
     fn from(error: PlanError) -> Self {
         let (PlanError::Step { cause, .. } | PlanError::Subjects(cause)) = &error;
         cause.kind.because(error.to_string())
-    }
-}
-
-impl From<PlanError> for Failure {
-    fn from(error: PlanError) -> Self {
-        Error::from(error).into()
     }
 }

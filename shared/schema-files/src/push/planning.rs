@@ -4,7 +4,7 @@ use super::warnings::find_embedded_references;
 use super::{Action, FileStatus, Plan, PlanError, Push, Step, encryption};
 use crate::project::graph::{SUBJECT_TAKEN, SchemaNode};
 use crate::review::{Finding, SchemaReport, SchemaResult, registered};
-use registrar_client::{Error, Whole, calls};
+use registrar_client::{Failure, Whole, calls};
 use registrar_model::{Level, Subject};
 use std::collections::{HashMap, HashSet};
 
@@ -38,7 +38,7 @@ impl Push<'_> {
 
     /// Gives each file that is named by its path the subject that a push of its whole project would give it, if the
     /// registry has that subject. So a file keeps its subject when it is later pushed alone.
-    async fn keep_subjects_of_project(&mut self) -> Result<(), Error> {
+    async fn keep_subjects_of_project(&mut self) -> Result<(), Failure> {
         if self.graph.units.iter().all(|unit| unit.subject_in_project.is_none()) {
             return Ok(());
         }
@@ -55,7 +55,7 @@ impl Push<'_> {
 
     /// Compares a step's file and settings with its subject in the registry. It records in the step which level and
     /// policy must be set, and whether the file needs a new version. Nothing is written.
-    async fn compare(&self, step: &mut Step) -> Result<(), Error> {
+    async fn compare(&self, step: &mut Step) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
         let subject = step.subject.clone();
         let config = registered::config(self.client, &subject).await;

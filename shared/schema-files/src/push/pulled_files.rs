@@ -8,7 +8,7 @@ use crate::files::bundle::is_bundle_of;
 use crate::files::tree::real_path;
 use crate::review::{count_and_name, registered};
 use registrar_api::{Schema, SchemaString};
-use registrar_client::{Error, calls};
+use registrar_client::{Failure, calls};
 use registrar_model::{Reference, SchemaType, Subject};
 use serde_json::json;
 use std::collections::{BTreeSet, HashSet};
@@ -37,7 +37,7 @@ impl Push<'_> {
     }
 
     /// Returns how the file of a step relates to its subject, whose latest version is `latest`.
-    pub(super) async fn status_of(&self, step: &Step, latest: &Schema<'_>) -> Result<FileStatus, Error> {
+    pub(super) async fn status_of(&self, step: &Step, latest: &Schema<'_>) -> Result<FileStatus, Failure> {
         let mut lookup = self.lookup(step);
         let status = lookup.status(latest).await?;
         let unit = &self.graph.units[step.unit];
@@ -59,7 +59,7 @@ impl Push<'_> {
     }
 
     /// Returns whether each reference of `latest` leads to a version that one of the file's imports stands for.
-    async fn has_current_references(&self, step: &Step, latest: &Schema<'_>) -> Result<bool, Error> {
+    async fn has_current_references(&self, step: &Step, latest: &Schema<'_>) -> Result<bool, Failure> {
         let imported = self.imported_versions(step);
         let importer = step.target();
         for reference in latest.references.iter().cloned().map(Reference::from) {
@@ -100,7 +100,7 @@ impl Push<'_> {
     }
 
     /// Returns whether two versions of `subject` exist, and have the same text and references.
-    async fn have_same_schema(&self, subject: &Subject, one: i32, other: i32) -> Result<bool, Error> {
+    async fn have_same_schema(&self, subject: &Subject, one: i32, other: i32) -> Result<bool, Failure> {
         let subject = subject.to_string();
         let read = async |number: i32| {
             registered::find(self.client, &subject, calls::version(&subject, number).flag("deleted", true)).await
@@ -111,7 +111,7 @@ impl Push<'_> {
 
     /// Returns whether the file of a step is the JSON Schema `latest` with its documents embedded. A file that also has
     /// imports, metadata or rules may differ in those, and does not count.
-    async fn is_bundled(&self, step: &Step, latest: &Schema<'_>) -> Result<bool, Error> {
+    async fn is_bundled(&self, step: &Step, latest: &Schema<'_>) -> Result<bool, Failure> {
         let unit = &self.graph.units[step.unit];
         let own = &unit.schema.own;
         let has_more = !unit.imports.is_empty() || unit.settings.metadata.is_some() || unit.settings.rules.is_some();
@@ -125,7 +125,7 @@ impl Push<'_> {
             references: latest.references.clone(),
             ..SchemaString::default()
         };
-        let referenced = self.client.typed().referenced_versions(Some(&step.subject), &version).await?;
+        let referenced = self.client.referenced_versions(Some(&step.subject), &version).await?;
         let documents: Vec<_> = referenced.iter().map(|document| &*document.schema.schema).collect();
         Ok(is_bundle_of(&own.text, &latest.schema, &documents))
     }

@@ -10,7 +10,7 @@ use crate::review::registered;
 use crate::review::{Finding, RuledSchema, newly_encrypted, rules_of};
 use http::StatusCode;
 use registrar_client::calls::{self, Setting};
-use registrar_client::{Error, ErrorKind, Transport};
+use registrar_client::{ErrorKind, Failure, Transport};
 use registrar_explain::hazards::{Rules, is_encryption, rule_name};
 use registrar_model::Metadata;
 use registrar_text::name_some;
@@ -28,7 +28,7 @@ fn has_all_names(stored: &Metadata, sent: &Metadata) -> bool {
 
 /// Returns whether a registry may have refused a configuration only because it lacks a compatibility level.
 /// Karapace and Confluent 6 answer a configuration without a level with 422, and Apicurio with 500.
-fn may_need_level(error: &Error) -> bool {
+fn may_need_level(error: &Failure) -> bool {
     matches!(
         error.kind,
         ErrorKind::Refused { status: StatusCode::UNPROCESSABLE_ENTITY | StatusCode::INTERNAL_SERVER_ERROR, .. }
@@ -44,9 +44,9 @@ fn dropped_encryption(rule: &str) -> String {
 impl Push<'_> {
     /// Writes a step's compatibility level and policy to the subject's configuration. Another product may accept the
     /// policy without storing it; the step then records the policy as dropped.
-    pub(super) async fn configure(&self, step: &mut Step) -> Result<(), Error> {
+    pub(super) async fn configure(&self, step: &mut Step) -> Result<(), Failure> {
         let mut change = step.config();
-        let carried = registrar_client::carry_inherited(&self.client.typed(), &step.subject, &mut change).await?;
+        let carried = registrar_client::carry_inherited(self.client, &step.subject, &mut change).await?;
         self.write_config(&step.subject, change).await?;
         if let Some(carried) = carried {
             self.options.reporter.note(&carried);
@@ -68,8 +68,8 @@ impl Push<'_> {
         Ok(())
     }
 
-    async fn write_config(&self, subject: &str, mut change: Map<String, Value>) -> Result<(), Error> {
-        let client = self.client.typed();
+    async fn write_config(&self, subject: &str, mut change: Map<String, Value>) -> Result<(), Failure> {
+        let client = self.client;
         let Err(refusal) = client.call(calls::set(Setting::Config, subject, change.clone().into())).await else {
             return Ok(());
         };
@@ -83,7 +83,7 @@ impl Push<'_> {
     }
 
     /// Finds the version that a step's registration has created, when the registry's response had only the schema `id`.
-    pub(super) async fn find_registered(&self, step: &Step, id: Option<u32>) -> Result<FoundVersion, Error> {
+    pub(super) async fn find_registered(&self, step: &Step, id: Option<u32>) -> Result<FoundVersion, Failure> {
         if let Some(found) = self.lookup(step).find().await? {
             return Ok(found);
         }
@@ -102,7 +102,7 @@ impl Push<'_> {
         step: &mut Step,
         new_version: FoundVersion,
         response: &Value,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
         if unit.settings.rules.is_none() && unit.settings.metadata.is_none() && step.newly_encrypted.is_empty() {
             return Ok(());
@@ -137,18 +137,18 @@ impl Push<'_> {
         Ok(())
     }
 
-    async fn stored_rules(&self, subject: &str, version: u32, response: &Value) -> Result<Rules, Error> {
+    async fn stored_rules(&self, subject: &str, version: u32, response: &Value) -> Result<Rules, Failure> {
         // A registrar answers a registration with the stored version.
         if self.is_known_registrar.get() && response["schema"].is_string() {
             return rules_of(response, subject);
         }
-        let stored = self.client.typed().call_uncounted(calls::version(subject, version).whole()).await?;
+        let stored = self.client.call_uncounted(calls::version(subject, version).whole()).await?;
         rules_of(&stored.json, subject)
     }
 
     /// Checks that the latest version of an unchanged file has the project's rules and metadata, so that a second push
     /// reports dropped ones as the first did. A missing encryption rule refuses the step.
-    pub(super) fn check_unchanged(&self, step: &mut Step, latest: &Value) -> Result<(), Error> {
+    pub(super) fn check_unchanged(&self, step: &mut Step, latest: &Value) -> Result<(), Failure> {
         let settings = &self.graph.units[step.unit].settings;
         if !self.is_push_command || (settings.rules.is_none() && settings.metadata.is_none()) {
             return Ok(());
@@ -164,7 +164,7 @@ impl Push<'_> {
 
     /// Records in the step which of the project's rules and metadata the `stored` version lacks. Rules are compared by
     /// name, because `overrideRuleSet` may replace their contents.
-    fn record_dropped(&self, step: &mut Step, stored: &Rules) -> Result<(), Error> {
+    fn record_dropped(&self, step: &mut Step, stored: &Rules) -> Result<(), Failure> {
         let sent = self.graph.units[step.unit].settings.own_rules()?;
         for rule in sent.all().filter(|rule| stored.all().all(|kept| kept.name != rule.name)) {
             if is_encryption(rule) && !rule.disabled {

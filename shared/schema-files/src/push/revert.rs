@@ -5,7 +5,7 @@ use super::{Action, Push, Step};
 use crate::review::VERSION_PROPERTY;
 use crate::review::registered;
 use crate::review::{Finding, SubjectCheck};
-use registrar_client::{Error, Transport, calls};
+use registrar_client::{Failure, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_text::{Command, date_time};
 use serde_json::Value;
@@ -17,9 +17,8 @@ pub(super) const NEXT_VERSION: i32 = -1;
 impl Push<'_> {
     /// Returns a phrase for messages that says who has registered the subject's latest version and when, as far as the
     /// registry tells.
-    pub(super) async fn origin_of_latest(&self, subject: &str) -> Result<String, Error> {
-        let latest =
-            self.client.typed().call(calls::version(subject, "latest").flag("createdBy", true).whole()).await?.json;
+    pub(super) async fn origin_of_latest(&self, subject: &str) -> Result<String, Failure> {
+        let latest = self.client.call(calls::version(subject, "latest").flag("createdBy", true).whole()).await?.json;
         let who = latest["createdBy"].as_str().unwrap_or("a caller that the registry does not name");
         let when = latest["ts"].as_u64().and_then(date_time).map(|time| format!(" at {time}")).unwrap_or_default();
         Ok(format!("version {} was registered{when} by {who}", latest["version"]))
@@ -29,7 +28,7 @@ impl Push<'_> {
     ///
     /// If an `accept` entry allows the revert, the text is registered again as a new version. With `--allow-older`, or
     /// for a copy of another team's file, the subject stays as it is. Otherwise the step is refused.
-    pub(super) async fn plan_revert(&self, step: &mut Step, older_version: FoundVersion) -> Result<(), Error> {
+    pub(super) async fn plan_revert(&self, step: &mut Step, older_version: FoundVersion) -> Result<(), Failure> {
         let version = older_version.version;
         let latest = step.latest.unwrap_or(version);
         let unit = &self.graph.units[step.unit];
@@ -108,7 +107,7 @@ impl Push<'_> {
 
     /// Returns the new version and id of a text that was just registered a second time. It reads the latest version,
     /// because a lookup would still find the old one.
-    pub(super) async fn restored(&self, step: &Step) -> Result<FoundVersion, Error> {
+    pub(super) async fn restored(&self, step: &Step) -> Result<FoundVersion, Failure> {
         let latest = registered::latest(self.client, &step.subject).await?;
         let latest = latest.filter(|found| Some(found.version) > step.latest);
         Ok(latest.as_ref().map(FoundVersion::of).ok_or("the registry does not register a text again")?)

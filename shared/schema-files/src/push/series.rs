@@ -17,7 +17,7 @@ use crate::review::registered::{self, HistoryDepth};
 use crate::review::version_order::report_out_of_order;
 use crate::review::{ConfiguredSubject, History, Review, SchemaReport, SchemaResult, is_compatible};
 use alignment::is_version_of;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_model::Level;
 use std::rc::Rc;
 
@@ -33,7 +33,7 @@ struct ComparedVersions<'a> {
 
 impl Push<'_> {
     /// Checks the graph's first schema, a numbered version file, as a push would. This is for `check --subject`.
-    pub(super) async fn check_one_version(&mut self, subject: &str, review: &Review) -> Result<SchemaReport, Error> {
+    pub(super) async fn check_one_version(&mut self, subject: &str, review: &Review) -> Result<SchemaReport, Failure> {
         self.options.allows_older = false;
         let plan = self.plan().await?.steps;
         let mut step = plan
@@ -58,7 +58,7 @@ impl Push<'_> {
 
     /// Returns which registered version each numbered file of the step's subject has become. The result is cached, so
     /// each subject is read once.
-    async fn align(&self, step: &Step) -> Result<Rc<SeriesAlignment>, Error> {
+    async fn align(&self, step: &Step) -> Result<Rc<SeriesAlignment>, Failure> {
         let known = self.alignments.borrow().get(&step.subject).cloned();
         if known.is_some() || step.latest.is_none() {
             return Ok(known.unwrap_or_default());
@@ -75,7 +75,7 @@ impl Push<'_> {
     ///
     /// `status` is what a lookup of the file alone has found. That is not enough here, so all numbered files of the
     /// subject are matched with its versions. A step that is left as it is adds a version.
-    pub(super) async fn apply_status_in_series(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
+    pub(super) async fn apply_status_in_series(&self, step: &mut Step, status: FileStatus) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
         if unit.schema.parsed().is_err() {
             return Ok(());
@@ -109,7 +109,7 @@ impl Push<'_> {
         step: &mut Step,
         status: FileStatus,
         alignment: &SeriesAlignment,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         // Once a newer file is registered, it is too late to add this one.
         let later_files = &self.graph.units[step.unit].later_files;
         if let Some(newer_file) = later_files.iter().rfind(|file| alignment.position_of(file).is_some()) {
@@ -136,7 +136,7 @@ impl Push<'_> {
     /// Plans the step of a numbered file that is not registered, although the `newer` file is. The step is refused,
     /// unless nothing imports the file, and `--allow-older`, an `accept` entry or a deleted version lets it be skipped.
     /// Only the command `push` skips a file.
-    async fn skip_or_refuse(&self, step: &mut Step, newer: &LinkedSchema) -> Result<(), Error> {
+    async fn skip_or_refuse(&self, step: &mut Step, newer: &LinkedSchema) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
         let mut report = report_out_of_order(&unit.schema, &unit.settings, newer);
         if self.graph.units.iter().any(|user| user.imports.iter().any(|(_, to)| *to == step.unit))
@@ -159,14 +159,14 @@ impl Push<'_> {
         Ok(())
     }
 
-    async fn was_deleted(&self, step: &Step) -> Result<bool, Error> {
+    async fn was_deleted(&self, step: &Step) -> Result<bool, Failure> {
         let versions = registered::versions(self.client, &step.subject, HistoryDepth::WithDeleted).await?;
         Ok(versions.iter().any(|version| has_own_text_of(version, &self.graph.units[step.unit].schema)))
     }
 
     /// Sets `restores` on a step whose numbered file returns to an older text: the file equals a version that precedes
     /// the previous file's version. This runs while writing, because this very push may have registered both versions.
-    pub(super) async fn mark_rollback(&self, step: &mut Step) -> Result<(), Error> {
+    pub(super) async fn mark_rollback(&self, step: &mut Step) -> Result<(), Failure> {
         let previous =
             self.earlier_in_subject(step).pop().and_then(|place| self.registered_version(place, &step.subject));
         if let Some(previous) = previous
@@ -183,7 +183,7 @@ impl Push<'_> {
     ///
     /// The registry knows no major versions. If the file passes here, but the registry would refuse it because of an
     /// earlier major version, the step is marked to be forced.
-    pub(super) async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Error> {
+    pub(super) async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Failure> {
         let unit = &self.graph.units[step.unit];
         let subject = ConfiguredSubject::read(self.client, &step.subject, &unit.settings).await?;
         let level = review.level.unwrap_or(subject.level());

@@ -14,7 +14,7 @@ use crate::review::{
     Approval, Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, breaks_rules, review_contract,
 };
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
-use registrar_client::{Call, Error, ErrorKind, Reporter, Silent, Transport, calls, is_unknown_route};
+use registrar_client::{Call, ErrorKind, Failure, Reporter, Silent, Transport, calls, is_unknown_route};
 use registrar_explain::hazards::encryption_note;
 use registrar_explain::missing::FailedLookup;
 use registrar_formats::review::DATA_LOSS_RULE;
@@ -56,7 +56,7 @@ fn existing_version_in(dry_run: &Validation) -> Option<FoundVersion> {
 
 impl Submission<'_> {
     /// Returns the schema with the texts of all its references.
-    pub async fn linked(&self) -> Result<LinkedSchema, Error> {
+    pub async fn linked(&self) -> Result<LinkedSchema, Failure> {
         if self.schema.imports.is_empty() {
             let texts = self.imports.client.referenced_texts(Some(&self.subject), self.given.clone()).await?;
             return Ok(LinkedSchema::with_registered(Rc::clone(&self.schema.own), self.references(), texts));
@@ -101,7 +101,7 @@ impl Submission<'_> {
         }
     }
 
-    async fn status_with(&self, settings: &Settings) -> Result<FileStatus, Error> {
+    async fn status_with(&self, settings: &Settings) -> Result<FileStatus, Failure> {
         let Some(latest) = registered::latest(self.imports.client, &self.subject).await? else {
             return Ok(FileStatus::Changed);
         };
@@ -110,7 +110,7 @@ impl Submission<'_> {
 
     /// Returns how this file relates to the subject's versions, as a push would see it. It also returns the imported
     /// files that would add a version to an existing subject.
-    pub async fn status(mut self) -> Result<(FileStatus, Vec<String>), Error> {
+    pub async fn status(mut self) -> Result<(FileStatus, Vec<String>), Failure> {
         self.imports.is_push_command = true;
         let steps = self.imports.plan().await?.steps;
         let edited_imports = steps.into_iter().filter(|step| step.action == Action::Update).map(|step| step.file);
@@ -131,7 +131,7 @@ impl Submission<'_> {
 
     /// Returns warnings of the data losses and other risks of registering the schema, such as the end of a field's
     /// encryption. There are none if the schema is a version already, or cannot be parsed.
-    pub async fn warnings(&mut self) -> Result<Vec<Finding>, Error> {
+    pub async fn warnings(&mut self) -> Result<Vec<Finding>, Failure> {
         let mut schema = self.linked().await?;
         if schema.parsed().is_err() {
             return Ok(Vec::new());
@@ -152,7 +152,7 @@ impl Submission<'_> {
 
     /// Looks up the imports in the registry without printing anything. The registration plans them again, and reports
     /// on them then.
-    async fn plan_silently(&mut self) -> Result<(), Error> {
+    async fn plan_silently(&mut self) -> Result<(), Failure> {
         let reporter = std::mem::replace(&mut self.imports.options.reporter, &Silent);
         let planned = self.imports.plan().await;
         self.imports.options.reporter = reporter;
@@ -161,7 +161,7 @@ impl Submission<'_> {
     }
 
     /// Returns a report if the compatibility level or a content rule would refuse this schema without `force`.
-    pub async fn refusal(&mut self, normalize: bool) -> Result<Option<SchemaReport>, Error> {
+    pub async fn refusal(&mut self, normalize: bool) -> Result<Option<SchemaReport>, Failure> {
         self.plan_silently().await?;
         let schema = self.linked().await?;
         let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
@@ -200,7 +200,7 @@ impl Submission<'_> {
 
     /// Judges the schema as a push would, and writes nothing. If `review` overrides the level or policy, the registry
     /// makes no dry run, and only compatibility is judged.
-    pub async fn check(mut self, review: &Review) -> Result<SchemaReport, Error> {
+    pub async fn check(mut self, review: &Review) -> Result<SchemaReport, Failure> {
         let schema = self.linked().await?;
         let settings = self.settings.clone();
         let subject = self.subject.clone();
@@ -245,7 +245,7 @@ impl Submission<'_> {
         &mut self,
         check: &mut SubjectCheck<'_>,
         review: &Review,
-    ) -> Result<Option<Validation>, Error> {
+    ) -> Result<Option<Validation>, Failure> {
         if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
             self.imports.plan().await?;
             check.dry_run = Some(self.validation(check, DryRunKind::AsPlanned));
@@ -260,7 +260,7 @@ impl Submission<'_> {
     }
 
     /// Returns whether the registry would accept the schema with `force`.
-    async fn passes_if_forced(&self, check: &SubjectCheck<'_>) -> Result<bool, Error> {
+    async fn passes_if_forced(&self, check: &SubjectCheck<'_>) -> Result<bool, Failure> {
         let dry_run = self.dry_run(&self.validation(check, DryRunKind::Forced), &Silent).await?;
         Ok(dry_run.is_some_and(|dry_run| dry_run.is_valid))
     }
@@ -272,7 +272,7 @@ impl Submission<'_> {
         schema: &LinkedSchema,
         predecessor: Option<&LinkedSchema>,
         equal_version: FoundVersion,
-    ) -> Result<Option<Finding>, Error> {
+    ) -> Result<Option<Finding>, Failure> {
         let settings = &self.settings;
         if settings.name.is_none() || settings.version.is_some() {
             return Ok(None);
@@ -307,8 +307,8 @@ impl Submission<'_> {
     /// Sends a dry run, and returns its result. Returns `None` if the registry answers with an error, has no dry runs,
     /// or is too old to consider pending settings. It also does if the result says nothing about compatibility, as in a
     /// read-only registry. `reporter` gets a warning if the registry may have dry runs, but has not made this one.
-    async fn dry_run(&self, call: &Call<Validation>, reporter: &dyn Reporter) -> Result<Option<Validation>, Error> {
-        let client = self.imports.client.typed();
+    async fn dry_run(&self, call: &Call<Validation>, reporter: &dyn Reporter) -> Result<Option<Validation>, Failure> {
+        let client = self.imports.client;
         let response = client.respond(call).await?;
         let verdict = match client.read(call, &response) {
             Ok(verdict) => verdict,
@@ -341,7 +341,7 @@ impl Submission<'_> {
 
     /// Returns the request body for a lookup or a compatibility check, or `None` if the registry lacks an import or the
     /// file gives no usable schema. The local imports of Avro need not be registered, since they are sent inline.
-    async fn body_for_reading(&mut self) -> Result<Option<Value>, Error> {
+    async fn body_for_reading(&mut self) -> Result<Option<Value>, Failure> {
         if !self.local.is_empty() && self.schema.own.schema_type == SchemaType::Avro {
             return Ok(self.schema.parsed().ok().map(|whole| json!({"schema": whole.formatted("resolved")})));
         }
@@ -351,7 +351,7 @@ impl Submission<'_> {
 
     /// Returns the body of a request that registers this schema, for a command that does not register imports itself.
     /// Fails if the registry lacks an imported file.
-    pub async fn request(&mut self) -> Result<Value, Error> {
+    pub async fn request(&mut self) -> Result<Value, Failure> {
         self.check_converted()?;
         let plan = self.imports.plan().await?.steps;
         self.body().ok_or_else(|| {
@@ -369,7 +369,7 @@ impl Submission<'_> {
     }
 
     /// Looks this schema up in the subject, and returns the registry's response. Fails if no version has it.
-    pub async fn look_up(&mut self, normalize: bool) -> Result<Value, Error> {
+    pub async fn look_up(&mut self, normalize: bool) -> Result<Value, Failure> {
         self.check_converted()?;
         let Some(body) = self.body_for_reading().await? else {
             self.schema.parsed()?;
@@ -382,7 +382,6 @@ impl Submission<'_> {
         Ok(self
             .imports
             .client
-            .typed()
             .call(call.read_as::<RegisterSchemaResponse<'_>>().whole())
             .await
             .map_err(cause_first)?
@@ -391,7 +390,7 @@ impl Submission<'_> {
 
     /// Describes this schema as a failed lookup, so that the failure can be explained. Returns `None` if no lookup can
     /// be sent, as when the registry lacks an import.
-    pub async fn as_lookup(&mut self, normalize: bool) -> Result<Option<FailedLookup>, Error> {
+    pub async fn as_lookup(&mut self, normalize: bool) -> Result<Option<FailedLookup>, Failure> {
         let schema = self
             .body_for_reading()
             .await?
@@ -407,7 +406,7 @@ impl Submission<'_> {
     }
 
     /// Registers the imports that are missing and then the schema, and returns the registry's response.
-    pub async fn register(&mut self, normalize: bool, force: bool) -> Result<Value, Error> {
+    pub async fn register(&mut self, normalize: bool, force: bool) -> Result<Value, Failure> {
         self.check_converted()?;
         let client = self.imports.client;
         let reporter = self.imports.options.reporter;
@@ -430,7 +429,7 @@ impl Submission<'_> {
         }
         let normalize = normalize || self.exists_only_normalized(&body).await;
         let call = calls::register(&self.subject, body).flag("normalize", normalize).flag("force", force);
-        let response = client.typed().respond(&call).await?;
+        let response = client.respond(&call).await?;
 
         let headers = response.headers().get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok());
         // Each warning has its text in quotes.
@@ -441,19 +440,19 @@ impl Submission<'_> {
             }
         }
 
-        let registered = client.typed().read(&call.whole(), &response).map_err(cause_first)?.json;
+        let registered = client.read(&call.whole(), &response).map_err(cause_first)?.json;
         if let Some(note) = encryption_note(&self.newly_encrypted) {
             reporter.note(&note);
         }
         Ok(registered)
     }
 
-    fn check_converted(&self) -> Result<(), Error> {
+    fn check_converted(&self) -> Result<(), Failure> {
         self.schema.own.fault.as_ref().map_or(Ok(()), |why| Err(self.schema.invalid(why)))
     }
 
     /// Fails if the registry would refuse the schema or one of its imports, so that no import is registered in vain.
-    async fn check_before_imports(&mut self, plan: &[Step], normalize: bool, force: bool) -> Result<(), Error> {
+    async fn check_before_imports(&mut self, plan: &[Step], normalize: bool, force: bool) -> Result<(), Failure> {
         let reporter = self.imports.options.reporter;
         let style = Style::of(reporter);
         let mut lines: Vec<_> =
@@ -475,8 +474,8 @@ impl Submission<'_> {
 
     /// Fails if a dry run shows that the registry would refuse even a forced registration by this caller. Forcing needs
     /// a permission of its own, and does not pass every content rule.
-    async fn check_forced(&self, check: &SubjectCheck<'_>) -> Result<(), Error> {
-        let client = self.imports.client.typed();
+    async fn check_forced(&self, check: &SubjectCheck<'_>) -> Result<(), Failure> {
+        let client = self.imports.client;
         let call = self.validation(check, DryRunKind::ForcedByCaller);
         let response = client.respond(&call).await?;
         if is_unknown_route(&response) {

@@ -9,7 +9,7 @@ use crate::review::compare_spelling;
 use crate::review::own_text::has_own_text_of;
 use crate::review::registered::{self, HistoryDepth};
 use registrar_api::Schema;
-use registrar_client::{Error, calls};
+use registrar_client::{Failure, calls};
 use registrar_formats::review::Likeness;
 use serde_json::Value;
 use std::cell::Cell;
@@ -33,7 +33,7 @@ impl Push<'_> {
 
     /// Updates a step by `status`, which says how its file relates to the subject's versions. The step may keep an
     /// existing version or be refused. Otherwise it adds a version.
-    pub(super) async fn apply_status(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
+    pub(super) async fn apply_status(&self, step: &mut Step, status: FileStatus) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
         match status {
             FileStatus::Latest(version) => self.keep_version(step, version),
@@ -91,7 +91,7 @@ impl Push<'_> {
 
     /// Returns the number that the subject's next version gets. A request must name it to register an inlined Avro
     /// schema, which a registry otherwise treats as equal to the version with references.
-    pub(super) async fn next_version(&self, subject: &str) -> Result<u32, Error> {
+    pub(super) async fn next_version(&self, subject: &str) -> Result<u32, Failure> {
         let numbers = self.client.list(calls::versions(subject).flag("deleted", true)).await?;
         Ok(numbers.into_iter().max().unwrap_or_default().saturating_add(1))
     }
@@ -130,7 +130,7 @@ impl Push<'_> {
         unit.has_listed_subjects && has_own_text_of(&LinkedSchema::new(own.into(), Vec::new()), &unit.schema)
     }
 
-    async fn find_equivalent(&self, step: &Step) -> Result<Option<FoundVersion>, Error> {
+    async fn find_equivalent(&self, step: &Step) -> Result<Option<FoundVersion>, Failure> {
         let lookup = self.lookup(step);
         let most = if lookup.settings.version.is_some() { usize::MAX } else { MAX_READ };
         for number in self.client.list(calls::versions(&step.subject)).await?.iter().rev().take(most) {
@@ -155,7 +155,7 @@ impl Push<'_> {
         subject: &str,
         settings: &Settings,
         file: &LinkedSchema,
-    ) -> Result<Option<LinkedSchema>, Error> {
+    ) -> Result<Option<LinkedSchema>, Failure> {
         if settings.name.is_none() {
             return Ok(None);
         }

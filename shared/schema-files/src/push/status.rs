@@ -20,7 +20,7 @@ use crate::review::registered;
 use crate::review::{VERSION_PROPERTY, compare_spelling, has_java_strings, rules_of};
 use registrar_api::{ErrorCode, Schema};
 use registrar_client::view::{ConfigRules, Rules};
-use registrar_client::{Error, ErrorKind, RegistryClient, Transport, calls};
+use registrar_client::{ErrorKind, Failure, RegistryClient, Transport, calls};
 use registrar_formats::review::{JAVA_STRING, Likeness};
 use registrar_model::{JavaString, SchemaType};
 use serde_json::{Value, json};
@@ -72,7 +72,7 @@ impl FoundVersion {
 
 /// Returns the data contract of a registered `version`: its metadata if `settings` has metadata, and its rules if
 /// `settings` has rules. A new version inherits a part that the project does not set, so no push can remove it.
-fn contract(version: &Value, settings: &Settings) -> Result<Rules, Error> {
+fn contract(version: &Value, settings: &Settings) -> Result<Rules, Failure> {
     let metadata = if settings.metadata.is_some() { &version["metadata"] } else { &Value::Null };
     let rules = if settings.rules.is_some() { &version["ruleSet"] } else { &Value::Null };
     rules_of(&json!({"metadata": metadata, "ruleSet": rules}), version["subject"].as_str().unwrap_or("a version"))
@@ -105,7 +105,7 @@ pub(super) struct FileLookup<'a> {
 }
 
 impl FileLookup<'_> {
-    pub(super) async fn status(&self, latest: &Schema<'_>) -> Result<FileStatus, Error> {
+    pub(super) async fn status(&self, latest: &Schema<'_>) -> Result<FileStatus, Failure> {
         if !self.file.parsed().is_ok_and(|schema| schema.validate(false).is_ok()) {
             return Ok(FileStatus::Changed);
         }
@@ -127,7 +127,7 @@ impl FileLookup<'_> {
 
     /// Looks the file up in its subject. If a push would normalize it, the normalized form is tried first, so that the
     /// references to the file stay the same after a producer has registered it.
-    pub(super) async fn find(&self) -> Result<Option<FoundVersion>, Error> {
+    pub(super) async fn find(&self) -> Result<Option<FoundVersion>, Failure> {
         let found = self.look_up(self.normalize).await?;
         if found.is_some() || !self.normalize {
             return Ok(found);
@@ -135,23 +135,23 @@ impl FileLookup<'_> {
         Ok(self.look_up(false).await?.map(|found| FoundVersion { is_unnormalized: true, ..found }))
     }
 
-    async fn look_up(&self, normalize: bool) -> Result<Option<FoundVersion>, Error> {
+    async fn look_up(&self, normalize: bool) -> Result<Option<FoundVersion>, Failure> {
         let Some(body) = &self.body else { return Ok(None) };
         let call = calls::look_up(self.subject, body.clone()).flag("normalize", normalize);
         match registered::find(self.client, self.subject, call).await {
             // A registry has no text that it cannot read. The dry run gives the reason.
-            Err(Error { kind: ErrorKind::Refused { code: Some(ErrorCode::InvalidSchema), .. }, .. }) => Ok(None),
+            Err(Failure { kind: ErrorKind::Refused { code: Some(ErrorCode::InvalidSchema), .. }, .. }) => Ok(None),
             found => Ok(found?.as_ref().map(FoundVersion::of)),
         }
     }
 
     /// Returns how a file relates to its subject, given the version that a lookup or a dry run has `found` for it and
     /// the number of the `latest` version.
-    pub(super) async fn status_of_found(&self, found: FoundVersion, latest: u32) -> Result<FileStatus, Error> {
+    pub(super) async fn status_of_found(&self, found: FoundVersion, latest: u32) -> Result<FileStatus, Failure> {
         if found.version >= latest {
             return Ok(FileStatus::Latest(found));
         }
-        let read = async |number: u32| self.client.typed().call(calls::version(self.subject, number).whole()).await;
+        let read = async |number: u32| self.client.call(calls::version(self.subject, number).whole()).await;
         let old = read(found.version).await?.json;
         let new = read(latest).await?;
         if !Box::pin(self.has_same_contract(&old, &new.json)).await? {
@@ -169,7 +169,7 @@ impl FileLookup<'_> {
 
     /// Returns whether the `latest` version has the metadata and rules of the `found` one, apart from those that it has
     /// inherited from the subject's configuration.
-    async fn has_same_contract(&self, found: &Value, latest: &Value) -> Result<bool, Error> {
+    async fn has_same_contract(&self, found: &Value, latest: &Value) -> Result<bool, Failure> {
         let found = contract(found, self.settings)?;
         let latest = contract(latest, self.settings)?;
         let is_same_under = |config: &ConfigRules| comparable(&found, config) == comparable(&latest, config);
@@ -188,7 +188,7 @@ impl FileLookup<'_> {
     }
 
     /// Reads the metadata and rules that new versions of the subject inherit. For an alias, they are its target's.
-    async fn read_config_rules(&self) -> Result<ConfigRules, Error> {
+    async fn read_config_rules(&self) -> Result<ConfigRules, Failure> {
         let config = registered::config(self.client, self.subject).await?;
         match config.alias_target(self.subject) {
             Some(target) => registered::config(self.client, &target.to_string()).await?.rules(),
@@ -209,7 +209,7 @@ impl FileLookup<'_> {
         }
     }
 
-    pub(super) async fn is_equivalent(&self, version: &Schema<'_>) -> Result<bool, Error> {
+    pub(super) async fn is_equivalent(&self, version: &Schema<'_>) -> Result<bool, Failure> {
         // Its references are many calls away, so its own text is tried first, with the imports of the file.
         let own = SchemaText::new(String::new(), self.file.own.schema_type, version.schema.to_string());
         let imports = if version.references.is_empty() { Vec::new() } else { self.file.imports.to_vec() };
@@ -217,7 +217,7 @@ impl FileLookup<'_> {
             && self.compare_with(version.version).await? == Likeness::Same)
     }
 
-    async fn compare_with(&self, version: u32) -> Result<Likeness, Error> {
+    async fn compare_with(&self, version: u32) -> Result<Likeness, Failure> {
         compare_spelling(&registered::numbered(self.client, self.subject, version).await?, self.file)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::status::FoundVersion;
 use crate::review::{Finding, GroupedWarnings, RegistryRules, SchemaReport, SchemaResult, Style, explained_lines};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_model::Subject;
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -88,7 +88,7 @@ pub struct Step {
     #[serde(skip)]
     pub(super) is_read_back: bool,
     #[serde(skip)]
-    pub(super) read_back_error: Option<Error>,
+    pub(super) read_back_error: Option<Failure>,
     /// Phrases for the parts of this step that the registry has accepted but not stored, such as "the metadata".
     #[serde(skip)]
     pub(super) dropped: Vec<String>,

@@ -14,7 +14,7 @@ use crate::review::registered::{self, is_denied_or_missing};
 use crate::review::{ConfiguredSubject, Finding, find_losses, review_contract};
 use crate::review::{count_and_name, warn_of_misspelt_logical_types};
 use registrar_api::Schema;
-use registrar_client::{Error, Reporter, calls};
+use registrar_client::{Failure, Reporter, calls};
 use registrar_formats::review::links;
 use registrar_formats::review::{Checks, ProducerAdvice};
 use registrar_formats::succession::Reach;
@@ -57,7 +57,7 @@ impl Push<'_> {
         schema: &LinkedSchema,
         settings: &Settings,
         reach: Reach,
-    ) -> Result<Vec<Finding>, Error> {
+    ) -> Result<Vec<Finding>, Failure> {
         let history = ConfiguredSubject::read(self.client, subject, settings).await?.history(schema, reach).await?;
         find_losses(&history, Checks::Losses, &self.review)
     }
@@ -65,9 +65,13 @@ impl Push<'_> {
     /// Adds warnings to the report of a new version: about its data losses, and about risks that a registry accepts,
     /// such as a misplaced tag. For the command `push`, the end of a field's encryption is a finding instead, which
     /// fails the step.
-    pub(super) async fn add_losses_and_hazards(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
+    pub(super) async fn add_losses_and_hazards(
+        &self,
+        step: &mut Step,
+        verdict: RegistryVerdict,
+    ) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
-        let warn_unchecked = |what: &str, why: &Error| {
+        let warn_unchecked = |what: &str, why: &Failure| {
             let alone = format!("{} is not checked for {what}: {why}", step.file);
             self.warnings.add(&step.file, alone, "files", unchecked_of_many(what, why));
         };
@@ -103,7 +107,7 @@ impl Push<'_> {
     ///
     /// A Protobuf serializer looks up each import without metadata or rules. It therefore gets the existing version
     /// that has none, and then fails to find the importing schemas that refer to the new version.
-    pub(super) async fn warn_of_plain_import(&self, step: &Step) -> Result<(), Error> {
+    pub(super) async fn warn_of_plain_import(&self, step: &Step) -> Result<(), Failure> {
         let SchemaNode { schema, settings, .. } = &self.graph.units[step.unit];
         let has_contract = settings.metadata.is_some() || settings.rules.is_some();
         let is_imported =

@@ -3,7 +3,7 @@
 use super::{FoundVersion, Plan, PlanError, Push, Registration, Step};
 use crate::review::registered::cause_first;
 use http::StatusCode;
-use registrar_client::{Error, ErrorKind, Transport, calls};
+use registrar_client::{ErrorKind, Failure, Transport, calls};
 use serde_json::Value;
 
 impl Push<'_> {
@@ -18,7 +18,7 @@ impl Push<'_> {
     }
 
     /// Writes one step of the plan: first the subject's configuration, and then the new version if it is still needed.
-    async fn carry_out(&self, step: &mut Step) -> Result<(), Error> {
+    async fn carry_out(&self, step: &mut Step) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
         if !step.config().is_empty() {
             Box::pin(self.configure(step)).await?;
@@ -54,14 +54,14 @@ impl Push<'_> {
     ///
     /// `step.equivalent` is an existing version that differs from the file only in spelling. If the caller may not
     /// write to the subject, the step uses that version instead of failing.
-    async fn register(&self, step: &mut Step, registration: Registration) -> Result<(), Error> {
+    async fn register(&self, step: &mut Step, registration: Registration) -> Result<(), Failure> {
         let call = calls::register(&step.subject, registration.body.clone())
             .flag("force", step.is_forced())
             .with_each("ifLatest", self.compared_version(step).await?)
             .flag("normalize", registration.is_normalized);
-        let response = match (self.client.typed().call(call.whole()).await, step.equivalent) {
+        let response = match (self.client.call(call.whole()).await, step.equivalent) {
             (
-                Err(Error { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }),
+                Err(Failure { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }),
                 Some(equivalent),
             ) => {
                 self.keep_equivalent(step, equivalent, &message);

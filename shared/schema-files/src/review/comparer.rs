@@ -6,7 +6,7 @@ use super::history_gaps::warn_briefly;
 use super::losses::find_losses;
 use super::verdict::CheckRules;
 use super::{Finding, SchemaReport};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_explain::{ApprovedCauses, Explainer, Explanation, Explanations, UpgradeOrder, Version};
 use registrar_formats::review::{Checks, Direction, FindingIds};
 use registrar_formats::{Difference, ProtobufRules, compatibility_with};
@@ -169,7 +169,7 @@ impl<'a> Comparer<'a> {
 
     /// Adds warnings to the report for the data losses against versions before the latest: the latest version reads
     /// their records correctly, and the new one does not.
-    pub(super) fn add_drift(&mut self) -> Result<(), Error> {
+    pub(super) fn add_drift(&mut self) -> Result<(), Failure> {
         if self.history.older.len() + self.history.earlier.len() < 2 {
             return Ok(());
         }

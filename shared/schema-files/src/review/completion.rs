@@ -8,7 +8,7 @@ use super::history::History;
 use super::lint::Linter;
 use super::report::SchemaReport;
 use super::verdict::{CheckRules, Review};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_explain::Explanation;
 use registrar_formats::Budget;
 use registrar_formats::review::{Direction, FindingIds, PairAnalysis};
@@ -17,7 +17,7 @@ impl SchemaReport {
     /// Completes the report of a schema that the compatibility level or a content rule refuses. It adds warnings of the
     /// data losses that would follow if the change were forced. In a project, it also adds what `lint` would find, so
     /// that one `accept` entry covers that command too.
-    pub(super) fn add_lints_and_hidden_losses(&mut self, history: &History, review: &Review) -> Result<(), Error> {
+    pub(super) fn add_lints_and_hidden_losses(&mut self, history: &History, review: &Review) -> Result<(), Failure> {
         if self.findings.is_empty() || history.earlier.is_empty() {
             return Ok(());
         }
@@ -32,7 +32,7 @@ impl SchemaReport {
 
     /// Adds warnings to a report that fails for another reason than compatibility: the breaks that the level would
     /// refuse, and the data losses that the findings hide.
-    pub(super) fn add_breaks_and_hidden_losses(&mut self, step: &History, linter: &Linter<'_>) -> Result<(), Error> {
+    pub(super) fn add_breaks_and_hidden_losses(&mut self, step: &History, linter: &Linter<'_>) -> Result<(), Failure> {
         let rules = CheckRules::of(step, linter.review);
         let refuser = format!("the level {}", rules.level.name());
         let breaks = rules.find_breaks(step)?;
@@ -46,7 +46,7 @@ impl SchemaReport {
     ///
     /// The incompatibilities in `breaks` count as reported as well, because one that was merged into a lint finding has
     /// lost its cause there.
-    fn add_hidden_losses(&mut self, history: &History, linter: &Linter<'_>, breaks: &[Finding]) -> Result<(), Error> {
+    fn add_hidden_losses(&mut self, history: &History, linter: &Linter<'_>, breaks: &[Finding]) -> Result<(), Failure> {
         let Some(latest) = history.earlier.back() else { return Ok(()) };
         let new = history.new.version(history.new.parsed()?);
         let old = latest.version(latest.parsed()?);

@@ -1,7 +1,6 @@
 //! Writes a suggested fix into the user's schema file, once a check has shown that it works.
 
 use super::{SchemaReport, SchemaResult};
-use crate::files::input::Syntax;
 use crate::files::text::SourceFile;
 use registrar_explain::{Fix, FixCaveat};
 use registrar_text::{FilePermissions, replace_file};
@@ -79,9 +78,7 @@ impl SchemaReport {
 /// a symbolic link. It fails if the file has changed since it was read.
 fn replace(file: &SourceFile, fix: &Fix) -> Result<(), FixError> {
     let path = file.path.canonicalize()?;
-    let decodes_to = |bytes: &[u8], text: &str| {
-        registrar_text::decode(bytes, Syntax::comments(Syntax::of(&path))).is_ok_and(|read| read == text)
-    };
+    let decodes_to = |bytes: &[u8], text: &str| registrar_text::decode(bytes).is_ok_and(|read| read == text);
 
     let bytes = fs::read(&path)?;
     if !decodes_to(&bytes, &file.text) {

@@ -9,7 +9,7 @@ use super::unapplied_rules::RegistryRules;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use registrar_client::view::ScopeConfig;
-use registrar_client::{Error, RegistryClient, Whole, calls};
+use registrar_client::{Failure, RegistryClient, Whole, calls};
 use registrar_explain::hazards::{
     Contract, Hazard, HazardKind, InheritedRules, Rules, find_hazards, find_newly_encrypted, find_returned_fields,
     find_unfindable, find_version_conflicts,
@@ -26,7 +26,7 @@ pub(crate) struct RuledSchema<'a> {
 
 /// Returns warnings of the risks in a file's change that a registry would accept, such as a field that is no longer
 /// encrypted. It takes the metadata and rules from `registrar.toml`, as they were before and after the change.
-pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Error> {
+pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Failure> {
     let new = &history.new;
     let old = history.earlier.back();
     let new_json = history.settings.complete(json!({}));
@@ -72,7 +72,7 @@ pub async fn find_subject_hazards(
     subject: &str,
     new: &LinkedSchema,
     settings: &Settings,
-) -> Result<Vec<Finding>, Error> {
+) -> Result<Vec<Finding>, Failure> {
     Ok(review_contract(client, subject, new, settings, false).await?.warnings)
 }
 
@@ -95,7 +95,7 @@ pub(crate) async fn review_contract(
     new: &LinkedSchema,
     settings: &Settings,
     names_version: bool,
-) -> Result<ContractReview, Error> {
+) -> Result<ContractReview, Failure> {
     let latest = read_latest(client, subject).await?;
     let old = latest.as_ref().map(|(schema, rules)| RuledSchema { schema, rules });
     let config = ConfiguredSubject::read(client, subject, settings).await?.config;
@@ -108,7 +108,7 @@ pub(crate) async fn review_contract(
         hazards.extend(compare_with_older(versions.iter(), old, ruled)?);
     }
     if new.own.schema_type == SchemaType::Avro {
-        hazards.extend(find_version_conflicts(&client.typed(), subject, &new.registered).await?);
+        hazards.extend(find_version_conflicts(client, subject, &new.registered).await?);
     }
     if let Some(old) = old {
         hazards.extend(check_lookups(client, subject, &config, old.rules, ruled, names_version).await?);
@@ -128,7 +128,7 @@ pub(super) async fn check_lookups(
     old: &Rules,
     new: RuledSchema<'_>,
     names_version: bool,
-) -> Result<Option<Hazard>, Error> {
+) -> Result<Option<Hazard>, Failure> {
     if *old == Rules::default() {
         return Ok(None);
     }
@@ -137,10 +137,10 @@ pub(super) async fn check_lookups(
     let inherited = |rules| InheritedRules::new(rules, config).map_err(|error| error.to_string());
     let before = inherited(old)?;
     let after = inherited(new.rules)?.of_next_version(names_version);
-    Box::pin(find_unfindable(&client.typed(), &Subject::parse(subject), &before, &after, Some(&schema))).await
+    Box::pin(find_unfindable(client, &Subject::parse(subject), &before, &after, Some(&schema))).await
 }
 
-pub(crate) fn newly_encrypted(old: Option<RuledSchema<'_>>, new: RuledSchema<'_>) -> Result<Vec<String>, Error> {
+pub(crate) fn newly_encrypted(old: Option<RuledSchema<'_>>, new: RuledSchema<'_>) -> Result<Vec<String>, Failure> {
     if !new.rules.has_encryption() {
         return Ok(Vec::new());
     }
@@ -153,7 +153,7 @@ pub(crate) fn newly_encrypted(old: Option<RuledSchema<'_>>, new: RuledSchema<'_>
 pub(super) async fn read_latest(
     client: &RegistryClient,
     subject: &str,
-) -> Result<Option<(LinkedSchema, Rules)>, Error> {
+) -> Result<Option<(LinkedSchema, Rules)>, Failure> {
     let Some(latest) = registered::latest(client, subject).await? else { return Ok(None) };
     let Whole { typed, json } = client.schema(calls::version(subject, latest.version).read_as()).await?;
     let label = format!("subject:{subject}@{}", latest.version);
@@ -161,11 +161,15 @@ pub(super) async fn read_latest(
     Ok(Some((registered::linked(client, typed, label).await?, rules)))
 }
 
-pub(crate) fn rules_of(version: &Value, label: &str) -> Result<Rules, Error> {
+pub(crate) fn rules_of(version: &Value, label: &str) -> Result<Rules, Failure> {
     Rules::from_json(version).map_err(|error| format!("the rules of {label} cannot be read: {error}").into())
 }
 
-pub(crate) fn effective_rules(given: &Value, inherited: Option<&Rules>, config: &ScopeConfig) -> Result<Rules, Error> {
+pub(crate) fn effective_rules(
+    given: &Value,
+    inherited: Option<&Rules>,
+    config: &ScopeConfig,
+) -> Result<Rules, Failure> {
     let rules = Rules::from_json(given).and_then(|rules| rules.effective(inherited, config));
     rules.map_err(|error| format!("the metadata and rules cannot be read: {error}").into())
 }
@@ -174,7 +178,7 @@ pub(super) fn compare(
     subjects: &[&str],
     old: Option<RuledSchema<'_>>,
     new: RuledSchema<'_>,
-) -> Result<Vec<Hazard>, Error> {
+) -> Result<Vec<Hazard>, Failure> {
     // An invalid schema has a report of its own.
     let Ok(parsed) = new.schema.parsed() else { return Ok(Vec::new()) };
     let new_version = new.schema.version(parsed);
@@ -199,7 +203,7 @@ fn compare_with_older<'a>(
     versions: impl Iterator<Item = &'a LinkedSchema>,
     latest: RuledSchema<'_>,
     new: RuledSchema<'_>,
-) -> Result<Vec<Hazard>, Error> {
+) -> Result<Vec<Hazard>, Failure> {
     let parse = |schema: &LinkedSchema| schema.parsed().map(|parsed| schema.version(parsed));
     // No record was written with an invalid schema.
     let older: Vec<_> = versions.filter(|version| !version.has_texts_of(latest.schema)).flat_map(parse).collect();

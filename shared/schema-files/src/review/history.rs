@@ -14,7 +14,7 @@ use super::{Finding, SchemaReport, SchemaResult};
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use crate::project::search::{Entry, SchemaKey, SchemaSet};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_formats::Budget;
 use registrar_formats::review::ChangeScope;
 use registrar_model::{Level, SchemaType};
@@ -94,7 +94,7 @@ pub fn against_sets(
     earlier: Vec<SchemaSet>,
     purpose: Purpose,
     reporter: &'static dyn Reporter,
-) -> Result<Histories, Error> {
+) -> Result<Histories, Failure> {
     let mut comparison = Comparison::new(new, FormerKeys::new(), purpose, reporter);
     for mut old in earlier {
         comparison.new.check_comparable(&old)?;

@@ -5,7 +5,7 @@ use super::history::History;
 use crate::files::annotation::Annotation;
 use crate::files::text::SchemaText;
 use crate::project::search::{SchemaKey, SchemaSet};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::Path;
 
@@ -101,7 +101,7 @@ pub(super) fn warn_briefly(warnings: &[String], reporter: &dyn Reporter) {
 
 /// Returns the parse error of `file` in `set`, if the file is invalid and no defined name, such as an Avro type's, can
 /// be read from it.
-pub(super) fn syntax_error_in(set: &SchemaSet, file: &Path) -> Option<Error> {
+pub(super) fn syntax_error_in(set: &SchemaSet, file: &Path) -> Option<Failure> {
     let schema = &set.entries.get(&(file.to_owned(), None))?.schema;
     if schema.own.links.defined.is_empty() { schema.parsed().err() } else { None }
 }

@@ -25,7 +25,7 @@ use crate::files::input::Syntax;
 use crate::files::text::{LinkedSchema, SchemaText};
 use crate::files::tree::{decode, is_no_text, real_path, relative, unreadable};
 use crate::project::search::{Entry, FileSearch, SchemaKey, SchemaSet};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_model::SchemaType;
 use registrar_text::name_some;
 use std::collections::{BTreeMap, BTreeSet};
@@ -116,7 +116,7 @@ fn simplify_stem(file: &Path) -> Option<String> {
 impl HistoryReader<'_> {
     /// Walks the Git history from the base revision backwards, and adds earlier versions to the schemas that need them.
     /// Each such schema has a [`Trail`] of the files to watch, which is dropped once the schema has enough versions.
-    pub(super) fn add_versions(mut self, comparison: &mut Comparison) -> Result<(), Error> {
+    pub(super) fn add_versions(mut self, comparison: &mut Comparison) -> Result<(), Failure> {
         let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         let mut trails = self.start_trails(comparison, &roots)?;
 
@@ -157,7 +157,7 @@ impl HistoryReader<'_> {
         &mut self,
         comparison: &Comparison,
         roots: &[PathBuf],
-    ) -> Result<BTreeMap<SchemaKey, Trail>, Error> {
+    ) -> Result<BTreeMap<SchemaKey, Trail>, Failure> {
         let mut trails = BTreeMap::new();
         let mut importers = BTreeSet::new();
         for (key, history) in &comparison.histories {
@@ -213,7 +213,7 @@ impl HistoryReader<'_> {
         commit: &Commit,
         trails: &mut BTreeMap<SchemaKey, Trail>,
         comparison: &mut Comparison,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         let CommitImpact { affected_schemas, changed_files, files_to_read } =
             CommitImpact::of(commit, trails, &comparison.new);
         if changed_files.is_empty() {
@@ -304,7 +304,7 @@ impl HistoryReader<'_> {
     }
 
     /// Reads files of a commit without their imports. Returns `None` unless all are plain Protobuf or Avro files.
-    fn read_alone(&self, commit: &Commit, files: &BTreeSet<&PathBuf>) -> Result<Option<SchemaSet>, Error> {
+    fn read_alone(&self, commit: &Commit, files: &BTreeSet<&PathBuf>) -> Result<Option<SchemaSet>, Failure> {
         let mut set = SchemaSet::default();
         let here = real_path(Path::new("."))?;
         for &file in files {
@@ -326,7 +326,7 @@ impl HistoryReader<'_> {
 
     /// Reads the schemas that a Git revision has in `files`, with their imports. This lists the revision's whole tree,
     /// which is expensive.
-    fn read_linked(&self, revision: &str, files: &BTreeSet<PathBuf>) -> Result<SchemaSet, Error> {
+    fn read_linked(&self, revision: &str, files: &BTreeSet<PathBuf>) -> Result<SchemaSet, Failure> {
         let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         // A root may have been renamed since a file was deleted from it.
         let top = self.search.project.folder().unwrap_or(&self.repository.top);

@@ -7,7 +7,7 @@ use crate::project::config::PROJECT_FILE;
 use crate::project::config::settings::Settings;
 use crate::project::search::{FileSearch, SchemaSet};
 use registrar_client::view::{EncryptionRule, Rules, rule_name};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_explain::hazards::{Contract, has_unselected_tag, why_rule_is_idle};
 use registrar_model::Rule;
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -38,7 +38,7 @@ impl IdleRules {
         settings: &Settings,
         in_registry: Option<&RegistryRules>,
         is_only_imported: bool,
-    ) -> Result<bool, Error> {
+    ) -> Result<bool, Failure> {
         let own = settings.own_rules()?;
         self.of_project.extend(own.all().cloned());
         let rules = in_registry.map_or(&own, |registry| &registry.expected);
@@ -104,7 +104,7 @@ impl SchemaSet {
     /// Warns of each encryption rule or tag of `registrar.toml` that a more specific part of that file replaces,
     /// leaving a field as plain text. If the set is a whole project, it also warns of the rules that select no field at
     /// all.
-    pub fn review_encryption(&self, is_whole_project: bool, reporter: &dyn Reporter) -> Result<(), Error> {
+    pub fn review_encryption(&self, is_whole_project: bool, reporter: &dyn Reporter) -> Result<(), Failure> {
         let mut unapplied = UnappliedRules::default();
         let mut idle = IdleRules::default();
         let imports = self.asked().flat_map(|(_, entry)| entry.schema.imports.iter());

@@ -3,11 +3,11 @@
 
 use super::subject_history::ConfiguredSubject;
 use crate::project::config::settings::Settings;
-use registrar_client::{Error, RegistryClient};
+use registrar_client::{Failure, RegistryClient};
 use registrar_model::Level;
 
 /// Returns a warning if the latest version of `subject` violates the level that is in force for it.
-pub async fn find_level_violation(client: &RegistryClient, subject: &str) -> Result<Option<String>, Error> {
+pub async fn find_level_violation(client: &RegistryClient, subject: &str) -> Result<Option<String>, Failure> {
     let configured = ConfiguredSubject::read(client, subject, &Settings::default()).await?;
     Ok(configured.is_violated_by_latest().await?.then(|| violation_warning(subject, configured.level())))
 }

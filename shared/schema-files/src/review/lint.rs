@@ -15,7 +15,7 @@ use super::unapplied_rules::{SubjectRules, UnappliedRules};
 use super::verdict::Review;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
-use registrar_client::{Error, RegistryClient};
+use registrar_client::{Failure, RegistryClient};
 use registrar_formats::review::{Checks, DATA_LOSS_RULE, LintRule, LossKind, NamedHarms};
 use registrar_formats::succession::Reach;
 use registrar_text::shell_word;
@@ -56,7 +56,7 @@ impl<'a> Linter<'a> {
 
     /// Lints each schema of `histories` against its earlier versions, and returns one report for each. The reports of
     /// the files that could not be compared follow.
-    pub fn lint_files(&self, histories: Histories) -> Result<Vec<SchemaReport>, Error> {
+    pub fn lint_files(&self, histories: Histories) -> Result<Vec<SchemaReport>, Failure> {
         let is_uncompared = |history: &History| history.settings.version.is_some() && history.earlier.is_empty();
         if !self.has_revision && histories.all.iter().any(is_uncompared) {
             self.review.reporter.warn(
@@ -90,7 +90,7 @@ impl<'a> Linter<'a> {
         subject: &str,
         new: LinkedSchema,
         mut settings: Settings,
-    ) -> Result<SchemaReport, Error> {
+    ) -> Result<SchemaReport, Failure> {
         settings.level = self.review.level.or(settings.level);
         let configured = ConfiguredSubject::read(client, subject, &settings).await?;
         let history = configured.history(&new, Reach::WithdrawnRecords).await?;
@@ -121,7 +121,7 @@ impl<'a> Linter<'a> {
         earlier: &[LinkedSchema],
         neighbours: &Neighbours<'_>,
         hazards: Vec<Finding>,
-    ) -> Result<SchemaReport, Error> {
+    ) -> Result<SchemaReport, Failure> {
         let History { new, settings, .. } = history;
         let equals_latest = history.earlier.back().is_some_and(|last| last.has_texts_of(new));
         // Even in an unchanged file, a changed import may have taken a type away.
@@ -171,7 +171,7 @@ impl<'a> Linter<'a> {
         history: &History,
         earlier: &[LinkedSchema],
         neighbours: &Neighbours<'_>,
-    ) -> Result<Vec<Finding>, Error> {
+    ) -> Result<Vec<Finding>, Failure> {
         let concerns = |moved: &TypeMove, finding: &Finding| {
             let path = finding.site().map(|site| &site.owner).or(finding.path.as_ref());
             path.is_some_and(|path| moved.contains(path))
@@ -189,7 +189,7 @@ impl<'a> Linter<'a> {
 
     /// Compares a schema with its `earlier` versions, and returns the broken lint rules and the data losses that the
     /// user has not exempted. A field that has both gets one finding.
-    pub(super) fn compare(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
+    pub(super) fn compare(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Failure> {
         let reviewed = review_change(history, earlier, Checks::AllResolved, self.review)?;
         // Only a revision shows which records are new to a project. A file that equals its only version has none.
         let knows_new_records = self.has_revision && (history.earlier.is_empty() || !earlier.is_empty());

@@ -6,7 +6,7 @@ use super::history::History;
 use super::locate::locate;
 use super::verdict::Review;
 use crate::files::text::LinkedSchema;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_explain::{Explanation, Version};
 use registrar_formats::review::{
     ChangeFinding, ChangeReview, Checks, FindingIds, Lint, LintRule, Loss, NO_VERSION, ReviewError,
@@ -20,7 +20,7 @@ const STEPS: u64 = 2 * DEFAULT_STEPS;
 
 /// Returns a warning for each data loss that the new schema introduces, with its line in the file. Further warnings say
 /// what could not be checked.
-pub(crate) fn find_losses(history: &History, checks: Checks, review: &Review) -> Result<Vec<Finding>, Error> {
+pub(crate) fn find_losses(history: &History, checks: Checks, review: &Review) -> Result<Vec<Finding>, Failure> {
     let reviewed = review_change(history, &history.versions(), checks, review)?;
     let losses = reviewed.fields.into_iter().filter_map(|field| field.loss);
     let mut warnings: Vec<_> = losses.chain(reviewed.unchecked).chain(reviewed.skipped_versions).collect();
@@ -52,7 +52,7 @@ pub(super) fn review_change(
     earlier: &[LinkedSchema],
     checks: Checks,
     review: &Review,
-) -> Result<ReviewedChange, Error> {
+) -> Result<ReviewedChange, Failure> {
     let new = history.new.version(history.new.parsed()?);
     let level = review.level_for(history);
     let mut change_review =
@@ -84,7 +84,7 @@ pub(super) fn review_change(
 }
 
 /// Parses the versions in `earlier` that the findings in `found` refer to, and returns them by their indices.
-fn parse_cited_versions(found: &[ChangeFinding], earlier: &[LinkedSchema]) -> Result<HashMap<usize, Version>, Error> {
+fn parse_cited_versions(found: &[ChangeFinding], earlier: &[LinkedSchema]) -> Result<HashMap<usize, Version>, Failure> {
     let of_lints = found.iter().filter_map(|finding| finding.lint.as_ref()?.earlier);
     let of_losses = found.iter().filter_map(|finding| Some(finding.loss.as_ref()?.earlier));
     let indexes: HashSet<_> = of_lints.chain(of_losses).filter(|index| *index != NO_VERSION).collect();

@@ -7,7 +7,7 @@ use crate::files::text::LinkedSchema;
 use crate::files::tree::FileTree;
 use crate::project::graph::{GraphFault, ImportGraph, SchemaNode};
 use crate::project::search::{FileSearch, Listing, SchemaKey};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
@@ -19,7 +19,7 @@ pub fn refusals(
     paths: &[PathBuf],
     histories: &[History],
     reporter: &'static dyn Reporter,
-) -> Result<Vec<SchemaReport>, Error> {
+) -> Result<Vec<SchemaReport>, Failure> {
     let units = nodes_at(search, &FileTree::Disk, "", paths)?;
     let changes = FileChanges::new(&units, histories);
 
@@ -119,7 +119,7 @@ pub(super) fn nodes_at(
     tree: &FileTree<'_>,
     origin: &str,
     paths: &[PathBuf],
-) -> Result<Vec<SchemaNode>, Error> {
+) -> Result<Vec<SchemaNode>, Failure> {
     let mut readers = Vec::new();
     let mut all = Vec::new();
     for path in paths {

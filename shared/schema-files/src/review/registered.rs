@@ -5,7 +5,7 @@ pub use registrar_explain::cause_first;
 use crate::files::text::{LinkedSchema, SchemaText};
 use registrar_api::{Schema, SchemaString};
 use registrar_client::view::{Absence, ScopeConfig};
-use registrar_client::{Call, Error, RegistryClient, Whole, calls};
+use registrar_client::{Call, Failure, RegistryClient, Whole, calls};
 use registrar_model::{SchemaType, Subject, VersionState};
 use serde_json::Value;
 use std::rc::Rc;
@@ -27,11 +27,11 @@ pub async fn fetch(
     client: &RegistryClient,
     call: Call<SchemaString<'static>>,
     label: String,
-) -> Result<LinkedSchema, Error> {
+) -> Result<LinkedSchema, Failure> {
     linked(client, client.schema(call).await?.typed, label).await
 }
 
-pub(crate) async fn numbered(client: &RegistryClient, subject: &str, version: u32) -> Result<LinkedSchema, Error> {
+pub(crate) async fn numbered(client: &RegistryClient, subject: &str, version: u32) -> Result<LinkedSchema, Failure> {
     fetch(
         client,
         calls::version(subject, version).flag("deleted", true).read_as(),
@@ -45,33 +45,37 @@ pub async fn linked(
     client: &RegistryClient,
     found: SchemaString<'static>,
     label: String,
-) -> Result<LinkedSchema, Error> {
+) -> Result<LinkedSchema, Failure> {
     let own = Rc::new(text_of(&found, label)?);
     let texts = client.referenced_texts(found.subject.as_deref(), found.references.clone()).await?;
     Ok(LinkedSchema::with_registered(own, found.references, texts))
 }
 
-pub(crate) fn language_of(found: &SchemaString<'_>, label: &str) -> Result<SchemaType, Error> {
+pub(crate) fn language_of(found: &SchemaString<'_>, label: &str) -> Result<SchemaType, Failure> {
     let name = &found.schema_type;
     Ok(SchemaType::parse(name).ok_or_else(|| format!("{label} has the unknown type {name:?}"))?)
 }
 
-pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaText, Error> {
+pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaText, Failure> {
     let schema_type = language_of(found, &label)?;
     Ok(SchemaText::new(label, schema_type, found.schema.to_string()))
 }
 
 /// Returns the numbers of a subject's versions in ascending order. A subject that does not exist has none.
-pub(crate) async fn numbers(client: &RegistryClient, subject: &str, with_deleted: bool) -> Result<Vec<u32>, Error> {
+pub(crate) async fn numbers(client: &RegistryClient, subject: &str, with_deleted: bool) -> Result<Vec<u32>, Failure> {
     let listed = client.list(calls::versions(subject).with("deleted", with_deleted)).await;
-    let mut numbers = unless_missing(listed.map_err(Error::from))?.unwrap_or_default();
+    let mut numbers = unless_missing(listed)?.unwrap_or_default();
     numbers.sort_unstable();
     Ok(numbers)
 }
 
 /// Fetches the versions of a subject that `depth` selects, each with its references, the oldest first. A subject that
 /// does not exist has none.
-pub async fn versions(client: &RegistryClient, subject: &str, depth: HistoryDepth) -> Result<Vec<LinkedSchema>, Error> {
+pub async fn versions(
+    client: &RegistryClient,
+    subject: &str,
+    depth: HistoryDepth,
+) -> Result<Vec<LinkedSchema>, Failure> {
     versions_where(client, subject, depth, |_| true).await
 }
 
@@ -82,7 +86,7 @@ pub(crate) async fn versions_where(
     subject: &str,
     depth: HistoryDepth,
     counts: impl Fn(&Value) -> bool,
-) -> Result<Vec<LinkedSchema>, Error> {
+) -> Result<Vec<LinkedSchema>, Failure> {
     let numbers = numbers(client, subject, depth == HistoryDepth::WithDeleted).await?;
     let mut found = Vec::new();
     for number in numbers.iter().rev() {
@@ -101,7 +105,7 @@ pub(crate) async fn versions_where(
     Ok(found)
 }
 
-fn unless_missing<T>(response: Result<T, Error>) -> Result<Option<T>, Error> {
+fn unless_missing<T>(response: Result<T, Failure>) -> Result<Option<T>, Failure> {
     match response {
         Err(failure) if failure.is_not_found() => Ok(None),
         response => response.map(Some).map_err(cause_first),
@@ -110,7 +114,7 @@ fn unless_missing<T>(response: Result<T, Error>) -> Result<Option<T>, Error> {
 
 /// Returns whether an error says that the registry denies a request, lacks its route, or finds nothing. An API key may
 /// be allowed to register although it may not read all that a check needs, so such a check ends with a warning.
-pub fn is_denied_or_missing(error: &Error) -> bool {
+pub fn is_denied_or_missing(error: &Failure) -> bool {
     Absence::of_error(error).is_some()
 }
 
@@ -120,7 +124,7 @@ pub(crate) async fn find(
     client: &RegistryClient,
     subject: &str,
     call: Call<Schema<'static>>,
-) -> Result<Option<Schema<'static>>, Error> {
+) -> Result<Option<Schema<'static>>, Failure> {
     Ok(find_whole(client, subject, call).await?.map(|found| found.typed))
 }
 
@@ -130,18 +134,18 @@ pub(crate) async fn find_whole(
     client: &RegistryClient,
     subject: &str,
     call: Call<Schema<'static>>,
-) -> Result<Option<Whole<Schema<'static>>>, Error> {
-    let found = unless_missing(client.typed().call_uncounted(call.whole()).await)?;
+) -> Result<Option<Whole<Schema<'static>>>, Failure> {
+    let found = unless_missing(client.call_uncounted(call.whole()).await)?;
     let is_here =
         |named: &str| !named.starts_with(":.") || Subject::parse(named).context() == Subject::parse(subject).context();
     Ok(found.filter(|found| found.json["subject"].as_str().is_none_or(is_here)))
 }
 
-pub(crate) async fn latest(client: &RegistryClient, subject: &str) -> Result<Option<Schema<'static>>, Error> {
+pub(crate) async fn latest(client: &RegistryClient, subject: &str) -> Result<Option<Schema<'static>>, Failure> {
     find(client, subject, calls::version(subject, "latest")).await
 }
 
 /// Reads the configuration that is in force for a subject, whether it is the subject's own or inherited.
-pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<ScopeConfig, Error> {
-    ScopeConfig::read(client.typed(), subject).await.map_err(cause_first)
+pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<ScopeConfig, Failure> {
+    ScopeConfig::read(client, subject).await.map_err(cause_first)
 }

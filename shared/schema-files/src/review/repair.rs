@@ -4,12 +4,12 @@
 use super::history::History;
 use super::history_gaps::{Gap, HistoryGaps};
 use crate::files::text::{Import, LinkedSchema};
-use registrar_client::Error;
+use registrar_client::Failure;
 use std::rc::Rc;
 
 /// Fails if `old`, an earlier version of `new`, cannot be parsed. If `old` comes from a file and has another text than
 /// `new`, it must also pass validation.
-pub(super) fn check_valid(old: &LinkedSchema, new: &LinkedSchema) -> Result<(), Error> {
+pub(super) fn check_valid(old: &LinkedSchema, new: &LinkedSchema) -> Result<(), Failure> {
     let schema = old.parsed()?;
     // A text that was read without its imports has unknown types. Validating every unedited importer would double the
     // work.

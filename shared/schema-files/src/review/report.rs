@@ -7,7 +7,7 @@ use super::printing::{GREEN, RED, Style, explained_lines, is_past};
 use super::repeats::mark_repeats;
 use crate::{InvalidText, LinkedSchema, SchemaText};
 use registrar_client::Reporter;
-use registrar_explain::violations::has_check_for;
+use registrar_explain::violations::checks_for;
 use registrar_explain::{AcceptForm, Explanation, Suggestions, UpgradeOrder};
 use registrar_formats::review::{Cause, FindingId, links};
 use registrar_model::Level;
@@ -191,8 +191,11 @@ impl SchemaReport {
     /// Returns whether a warning in a registry's response, of the form `RULE: PATH: MESSAGE`, only repeats something
     /// that this report already says.
     pub fn is_repeated_by(&self, warning: &str) -> bool {
-        let is_about =
-            |cause: &Cause| warning.contains(&format!(": {}: ", cause.path())) && has_check_for(warning, cause);
+        // The warning is the text of a header, which names the path, and the check in parentheses.
+        let is_about = |cause: &Cause| {
+            warning.contains(&format!(": {}: ", cause.path()))
+                && checks_for(cause).iter().any(|check| warning.contains(&format!(" ({check}")))
+        };
         self.violations.iter().any(|message| warning.ends_with(message))
             || self.all_findings().filter_map(Finding::cause).any(is_about)
     }

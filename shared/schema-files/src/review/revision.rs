@@ -10,7 +10,7 @@ use crate::files::text::LinkedSchema;
 use crate::files::tree::{FileTree, real_path};
 use crate::project::search::{Entry, FileSearch, SchemaKey, SchemaSet};
 use crate::project::subjects::record_of;
-use registrar_client::{Error, ErrorKind, Reporter};
+use registrar_client::{ErrorKind, Failure, Reporter};
 use std::path::PathBuf;
 
 /// The Git revision that the schema files are compared with.
@@ -34,7 +34,7 @@ impl Revision<'_> {
         mut new: SchemaSet,
         purpose: Purpose,
         reporter: &'static dyn Reporter,
-    ) -> Result<Histories, Error> {
+    ) -> Result<Histories, Failure> {
         let mut former_keys = self.declared_moves(&new)?;
         let repository = self.repository()?;
         let (mut base_schemas, kind_of_change) = self.read(search, &repository, &new)?;
@@ -82,7 +82,7 @@ impl Revision<'_> {
         search: &FileSearch,
         repository: &Repository,
         comparison: &mut Comparison,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         // The pairing by subjects has warned of a configuration that cannot be read.
         let Ok(project) = search.project.as_in(&search.tree_at(repository, self.name, self.paths)?) else {
             return Ok(());
@@ -100,7 +100,7 @@ impl Revision<'_> {
         Ok(())
     }
 
-    fn declared_moves(&self, new: &SchemaSet) -> Result<FormerKeys, Error> {
+    fn declared_moves(&self, new: &SchemaSet) -> Result<FormerKeys, Failure> {
         let mut former = FormerKeys::new();
         for (file, old) in
             self.renamed.iter().map(|(old, new)| (new, Some(old))).chain(self.added.iter().map(|new| (new, None)))
@@ -118,7 +118,7 @@ impl Revision<'_> {
         Ok(former)
     }
 
-    fn repository(&self) -> Result<Repository, Error> {
+    fn repository(&self) -> Result<Repository, Failure> {
         let real = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         let repository = Repository::around(real.first().ok_or("there is no path")?)?;
         if let Some(path) = real.iter().find(|path| !path.starts_with(&repository.top)) {
@@ -132,7 +132,7 @@ impl Revision<'_> {
         search: &FileSearch,
         repository: &Repository,
         new: &SchemaSet,
-    ) -> Result<(SchemaSet, Change), Error> {
+    ) -> Result<(SchemaSet, Change), Failure> {
         let mut old = search.all_at(repository, self.name, self.paths, None)?;
         new.asked().try_for_each(|((file, _), _)| repository.check_fetched(file))?;
         let change = change_between(&old, new);
@@ -142,7 +142,7 @@ impl Revision<'_> {
         Ok((old, change))
     }
 
-    fn pair(&self, mut comparison: Comparison, old: &SchemaSet) -> Result<Comparison, Error> {
+    fn pair(&self, mut comparison: Comparison, old: &SchemaSet) -> Result<Comparison, Failure> {
         if let Some((file, _)) = comparison.former.values().flatten().find(|key| !old.entries.contains_key(key)) {
             return Err(ErrorKind::Usage.because(format!("{} has no schema at {}", self.name, file.display())));
         }

@@ -1,7 +1,7 @@
 //! Whether a registered version means the same as a file, although a producer has spelled it differently.
 
 use crate::files::text::LinkedSchema;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_formats::review::{JAVA_STRING, Likeness, enums_with_moved_default};
 
 /// The metadata property that a registry sets to tell a new version apart from an earlier one with the same text.
@@ -9,7 +9,7 @@ pub(crate) const VERSION_PROPERTY: &str = "confluent:version";
 
 /// Returns whether a registered version means the same as a file, apart from the differences in spelling that a
 /// producer's serializer adds.
-pub fn compare_spelling(version: &LinkedSchema, file: &LinkedSchema) -> Result<Likeness, Error> {
+pub fn compare_spelling(version: &LinkedSchema, file: &LinkedSchema) -> Result<Likeness, Failure> {
     let likeness = version.likeness_to(file);
     if likeness == Likeness::Different {
         return Ok(likeness);

@@ -11,9 +11,9 @@ use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use http::StatusCode;
 use registrar_api::{ErrorCode, SchemaString, Validation, Violation};
-use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
+use registrar_client::{Call, Failure, RegistryClient, Transport, calls, is_unknown_route};
 use registrar_explain::missing::FailedLookup;
-use registrar_explain::violations::{other_errors, refusing, split_way_forward, way_past};
+use registrar_explain::violations::{other_errors, refusing, way_past};
 use registrar_explain::{REGISTRY_FLAGS, Suggestions, for_caller};
 use registrar_formats::succession::Reach;
 use registrar_model::{Level, Policy, Subject};
@@ -89,7 +89,7 @@ impl<'a> SubjectCheck<'a> {
         for violation in violations {
             report.verdict = SchemaResult::Refused;
             report.level = None;
-            report.violations.push(split_way_forward(&violation.message).0.to_owned());
+            report.violations.push(violation.message.clone());
         }
         report
     }
@@ -97,7 +97,7 @@ impl<'a> SubjectCheck<'a> {
     /// Returns the report of a file that equals an older version, with `refusal` as its finding. An `accept` entry for
     /// the revert also lets its incompatibilities pass. So in a project with a `registrar.toml`, the report warns of
     /// those, and of the data losses and lint findings.
-    pub(crate) async fn report_revert(&self, new: &LinkedSchema, refusal: Finding) -> Result<SchemaReport, Error> {
+    pub(crate) async fn report_revert(&self, new: &LinkedSchema, refusal: Finding) -> Result<SchemaReport, Failure> {
         let mut report = SchemaReport::failed(&new.own.label, SchemaResult::Older, refusal);
         if self.settings.name.is_some() {
             let history = ConfiguredSubject::read(self.client, self.subject, &self.settings)
@@ -114,14 +114,14 @@ impl<'a> SubjectCheck<'a> {
     /// Asks the registry whether a schema is compatible with the subject, and explains its verdict. The schema is
     /// compared locally instead if there is no request `body`, if the level or policy is overridden, if the subject has
     /// a `compatibilityGroup`, or if the registry cannot judge it.
-    pub async fn check_compatibility(&self, new: &LinkedSchema, body: Option<Value>) -> Result<SchemaReport, Error> {
+    pub async fn check_compatibility(&self, new: &LinkedSchema, body: Option<Value>) -> Result<SchemaReport, Failure> {
         let (Some(body), None, None) = (body, self.level(), self.policy()) else {
             return self.check_locally(new).await;
         };
 
         let call = calls::check_compatibility(self.subject, body);
-        let response = self.client.typed().respond(&call).await?;
-        let answer = match self.client.typed().read(&call, &response) {
+        let response = self.client.respond(&call).await?;
+        let answer = match self.client.read(&call, &response) {
             Err(_) if is_unknown_route(&response) => {
                 self.review
                     .reporter
@@ -181,13 +181,13 @@ impl<'a> SubjectCheck<'a> {
         SchemaReport { source: new.own.label.clone(), verdict, findings, ..SchemaReport::default() }.located_in(new)
     }
 
-    async fn check_locally(&self, new: &LinkedSchema) -> Result<SchemaReport, Error> {
+    async fn check_locally(&self, new: &LinkedSchema) -> Result<SchemaReport, Failure> {
         self.compare(new, &[]).await
     }
 
     /// Reads the subject's versions, and compares the schema with them locally. The report also explains the
     /// `violations` of content rules that the registry has found, but its verdict depends on the level alone.
-    async fn compare(&self, new: &LinkedSchema, violations: &[&Violation]) -> Result<SchemaReport, Error> {
+    async fn compare(&self, new: &LinkedSchema, violations: &[&Violation]) -> Result<SchemaReport, Failure> {
         let settings = Settings { level: self.level(), policy: self.policy(), ..self.settings.clone() };
         let subject = ConfiguredSubject::read(self.client, self.subject, &settings).await?;
         let level = subject.known_level().ok_or("the registry names no known level; give --level")?;
@@ -220,13 +220,13 @@ impl<'a> SubjectCheck<'a> {
     /// Adapts the report's advice to the registry, which alone knows its content rules and the caller's permissions.
     /// The suggested fixes are tried in a dry run. If an incompatible schema looks like a common mistake, the advice
     /// begins with that.
-    async fn confirm_advice(&self, new: &LinkedSchema, report: &mut SchemaReport) -> Result<(), Error> {
+    async fn confirm_advice(&self, new: &LinkedSchema, report: &mut SchemaReport) -> Result<(), Failure> {
         let dry_run = self.dry_run.clone().unwrap_or_else(|| {
             let mut body = new.own.request(&new.registered);
             body["pending"] = self.pending();
             calls::rules::validate(self.subject, body)
         });
-        report.advice.confirm(&self.client.typed(), &dry_run).await?;
+        report.advice.confirm(self.client, &dry_run).await?;
         report.name_remedies();
 
         if report.verdict == SchemaResult::Incompatible {
@@ -237,16 +237,11 @@ impl<'a> SubjectCheck<'a> {
             };
             let lookup =
                 FailedLookup { subject: Subject::parse(self.subject), schema, normalize: false, had_contract: false };
-            if let Some(mistake) = lookup.usual_mistake_of_text(&self.client.typed(), !new.imports.is_empty()).await? {
+            if let Some(mistake) = lookup.usual_mistake_of_text(self.client, !new.imports.is_empty()).await? {
                 report.advice.ways_out.insert(0, mistake);
             }
         }
 
-        for_caller(
-            &self.client.typed(),
-            &self.review.reporter.given_flags(&REGISTRY_FLAGS),
-            &mut report.advice.ways_out,
-        )
-        .await
+        for_caller(self.client, &self.review.reporter.given_flags(&REGISTRY_FLAGS), &mut report.advice.ways_out).await
     }
 }

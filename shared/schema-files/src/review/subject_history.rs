@@ -7,7 +7,7 @@ use super::registered;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use registrar_client::view::ScopeConfig;
-use registrar_client::{Error, RegistryClient, Whole, calls};
+use registrar_client::{Failure, RegistryClient, Whole, calls};
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, Metadata, Policy, VersionState};
 use serde_json::json;
@@ -24,7 +24,7 @@ pub(crate) struct ConfiguredSubject<'a> {
 impl<'a> ConfiguredSubject<'a> {
     /// Reads the configuration of a subject, or of its target if it is an alias. The level and policy in `settings`
     /// override it, because a push would set them before it registers.
-    pub(crate) async fn read(client: &'a RegistryClient, subject: &str, settings: &Settings) -> Result<Self, Error> {
+    pub(crate) async fn read(client: &'a RegistryClient, subject: &str, settings: &Settings) -> Result<Self, Failure> {
         let mut name = subject.to_owned();
         let mut config = registered::config(client, subject).await?;
 
@@ -52,7 +52,7 @@ impl<'a> ConfiguredSubject<'a> {
     ///
     /// In the result, `earlier` has the versions that decide the verdict, and `older` those that matter only because
     /// topics may still hold their records. Its settings have the effective level and policy.
-    pub(crate) async fn history(&self, new: &LinkedSchema, reach: Reach) -> Result<History, Error> {
+    pub(crate) async fn history(&self, new: &LinkedSchema, reach: Reach) -> Result<History, Failure> {
         let config = self.config.checks();
         let has_compatibility_groups = config.group_property.is_some();
         let new_metadata = if has_compatibility_groups { self.new_metadata().await? } else { None };
@@ -94,7 +94,7 @@ impl<'a> ConfiguredSubject<'a> {
     }
 
     /// Returns whether the subject's level would refuse its latest version, if that were registered now.
-    pub(crate) async fn is_violated_by_latest(&self) -> Result<bool, Error> {
+    pub(crate) async fn is_violated_by_latest(&self) -> Result<bool, Failure> {
         if self.level() == Level::None {
             return Ok(false);
         }
@@ -115,7 +115,7 @@ impl<'a> ConfiguredSubject<'a> {
     }
 
     /// Takes numbers from the end of `numbers` until one is not disabled, and returns that version with its metadata.
-    async fn pop_enabled(&self, numbers: &mut Vec<u32>) -> Result<Option<(LinkedSchema, Option<Metadata>)>, Error> {
+    async fn pop_enabled(&self, numbers: &mut Vec<u32>) -> Result<Option<(LinkedSchema, Option<Metadata>)>, Failure> {
         while let Some(number) = numbers.pop() {
             let call = calls::version(&self.name, number).flag("deleted", true).read_as();
             let Whole { typed, json } = self.client.schema(call).await?;
@@ -131,7 +131,7 @@ impl<'a> ConfiguredSubject<'a> {
 
     /// Returns the subject's version numbers, the newest first, each marked as live or soft-deleted. A disabled version
     /// is not marked as such, because the registry's list does not show that.
-    async fn list_versions(&self, reach: Reach) -> Result<Vec<(u32, Availability)>, Error> {
+    async fn list_versions(&self, reach: Reach) -> Result<Vec<(u32, Availability)>, Failure> {
         let live = registered::numbers(self.client, &self.name, false).await?;
         let all = match reach {
             Reach::WithdrawnRecords => registered::numbers(self.client, &self.name, true).await?,
@@ -144,7 +144,7 @@ impl<'a> ConfiguredSubject<'a> {
 
     /// Returns the metadata that a new version of the subject would have, including what it inherits from the latest
     /// version and from the configuration.
-    async fn new_metadata(&self) -> Result<Option<Metadata>, Error> {
+    async fn new_metadata(&self) -> Result<Option<Metadata>, Failure> {
         let latest = registered::find_whole(self.client, &self.name, calls::version(&self.name, "latest")).await?;
         let inherited = latest.map(|latest| rules_of(&latest.json, &self.name)).transpose()?;
         Ok(effective_rules(&self.settings.complete(json!({})), inherited.as_ref(), &self.config)?.metadata)

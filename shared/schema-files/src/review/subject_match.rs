@@ -13,7 +13,7 @@ use crate::project::config::settings::Settings;
 use crate::project::graph::SchemaNode;
 use crate::project::search::FileSearch;
 use lost::LostSubjects;
-use registrar_client::Error;
+use registrar_client::Failure;
 use series::NumberedFiles;
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -68,7 +68,7 @@ pub(super) fn subject_matches(
     revision: &str,
     paths: &[PathBuf],
     change: Change,
-) -> Result<SubjectChanges, Error> {
+) -> Result<SubjectChanges, Failure> {
     let project = search.project.as_in(&search.tree_at(repository, revision, paths)?)?;
     // A root may be a link that leads elsewhere now.
     let is_same_project = project.has_text_of(&search.project) && project.roots() == search.project.roots();

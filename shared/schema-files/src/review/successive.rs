@@ -11,7 +11,7 @@ use super::verdict::Review;
 use crate::files::text::LinkedSchema;
 use registrar_api::SchemaString;
 use registrar_client::view::ScopeConfig;
-use registrar_client::{Error, RegistryClient, Reporter, Silent};
+use registrar_client::{Failure, RegistryClient, Reporter, Silent};
 use registrar_explain::hazards::{LatestChange, Rules, encryption_note};
 use registrar_formats::NamedText;
 use registrar_formats::review::Checks;
@@ -54,14 +54,14 @@ impl AddedVersions {
 
     /// Returns a note on what producers need for the fields that the last added version starts to encrypt. It assumes
     /// that the registry stores the rules as they were reviewed.
-    pub fn encryption_note(&self) -> Result<Option<String>, Error> {
+    pub fn encryption_note(&self) -> Result<Option<String>, Failure> {
         let Some((schema, rules)) = self.added.last() else { return Ok(None) };
         Ok(encryption_note(&self.newly_encrypted(schema, rules)?))
     }
 
     /// Returns a note on the fields that the last registered version starts to encrypt, and a warning if the registry
     /// lacks a rule for some. `stored` has the registered versions as lookups show them, or `null` for one not found.
-    pub fn stored_encryption(&self, stored: &[Value]) -> Result<LatestChange, Error> {
+    pub fn stored_encryption(&self, stored: &[Value]) -> Result<LatestChange, Failure> {
         let Some(((schema, expected), stored)) = self.added.iter().zip(stored).next_back() else {
             return Ok(LatestChange::default());
         };
@@ -78,7 +78,7 @@ impl AddedVersions {
         Ok(LatestChange { warning, note: encryption_note(&encrypted) })
     }
 
-    fn newly_encrypted(&self, schema: &LinkedSchema, rules: &Rules) -> Result<Vec<String>, Error> {
+    fn newly_encrypted(&self, schema: &LinkedSchema, rules: &Rules) -> Result<Vec<String>, Failure> {
         let before = self.before.as_ref().map(|(schema, rules)| RuledSchema { schema, rules });
         newly_encrypted(before, RuledSchema { schema, rules })
     }
@@ -87,7 +87,7 @@ impl AddedVersions {
 impl<'a> SuccessiveVersions<'a> {
     /// Starts a review by reading the subject's latest version and configuration, before anything is written. If
     /// `config` is given, it is used as the configuration, because the subject is about to get it.
-    pub async fn read(client: &'a RegistryClient, subject: &'a str, config: Option<&Value>) -> Result<Self, Error> {
+    pub async fn read(client: &'a RegistryClient, subject: &'a str, config: Option<&Value>) -> Result<Self, Failure> {
         let config = match config {
             Some(config) => ScopeConfig::of(config),
             None => registered::config(client, subject).await?,
@@ -105,7 +105,7 @@ impl<'a> SuccessiveVersions<'a> {
 
     /// Adds the version that a registration with this `body` would create to the review, and returns its warnings.
     /// Nothing is written to the registry. `referenced` has the texts of all schemas that it refers to.
-    pub async fn add_request(&mut self, body: &Value, referenced: Vec<NamedText>) -> Result<Vec<Finding>, Error> {
+    pub async fn add_request(&mut self, body: &Value, referenced: Vec<NamedText>) -> Result<Vec<Finding>, Failure> {
         let request: SchemaString<'static> = serde_json::from_value(body.clone()).map_err(|error| error.to_string())?;
         let text = registered::text_of(&request, self.subject.to_owned())?;
         let rules = effective_rules(body, self.latest().map(|latest| latest.rules), &self.config)?;
@@ -122,7 +122,7 @@ impl<'a> SuccessiveVersions<'a> {
 
     /// Reads the version that has become the subject's latest in the registry, adds it to the review, and returns its
     /// warnings.
-    pub async fn add_registered(&mut self) -> Result<Vec<Finding>, Error> {
+    pub async fn add_registered(&mut self) -> Result<Vec<Finding>, Failure> {
         let Some((schema, rules)) = read_latest(self.client, self.subject).await? else { return Ok(Vec::new()) };
         self.add(schema, rules).await
     }
@@ -137,7 +137,7 @@ impl<'a> SuccessiveVersions<'a> {
         self.versions.last().map(|(schema, rules)| RuledSchema { schema, rules })
     }
 
-    async fn add(&mut self, schema: LinkedSchema, rules: Rules) -> Result<Vec<Finding>, Error> {
+    async fn add(&mut self, schema: LinkedSchema, rules: Rules) -> Result<Vec<Finding>, Failure> {
         let config = self.config.checks();
         let level = config.level.unwrap_or(Level::Backward);
         let mut selector = VersionSelector::new(level, config.group_of(rules.metadata.as_ref()), Reach::Verdict);

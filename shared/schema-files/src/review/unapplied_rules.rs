@@ -12,7 +12,7 @@ use crate::project::config::rule_layer::RuleLayer;
 use crate::project::config::settings::Settings;
 use reason::{Origin, UnappliedReason};
 use registrar_client::view::{ConfigRules, Rules, rule_name};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_explain::hazards::{Contract, UnappliedRule, find_unapplied_rules};
 use registrar_model::{Metadata, Rule, Subject};
 use registrar_text::{Command, name_some};
@@ -127,7 +127,7 @@ impl UnappliedRules {
         schema: &LinkedSchema,
         settings: &Settings,
         subject: Option<SubjectRules<'_>>,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         self.named.clear();
         let own = settings.own_rules()?;
         let no_config = ConfigRules::default();

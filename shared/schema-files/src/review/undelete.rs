@@ -5,7 +5,7 @@ use super::registered;
 use super::subject_history::ConfiguredSubject;
 use super::{Review, SchemaReport, SchemaResult};
 use crate::project::config::settings::Settings;
-use registrar_client::{Error, RegistryClient, Reporter};
+use registrar_client::{Failure, RegistryClient, Reporter};
 use registrar_explain::Suggestions;
 
 /// Explains why a soft-deleted `version` cannot be restored, by comparing it with the live versions just before and
@@ -15,7 +15,7 @@ pub async fn explain_undelete(
     subject: &str,
     version: u32,
     reporter: &'static dyn Reporter,
-) -> Result<Option<SchemaReport>, Error> {
+) -> Result<Option<SchemaReport>, Failure> {
     let configured = ConfiguredSubject::read(client, subject, &Settings::default()).await?;
     let review = Review { level: Some(configured.level()), policy: Some(configured.policy()), ..Review::new(reporter) };
 

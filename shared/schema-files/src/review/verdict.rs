@@ -9,7 +9,7 @@ use super::{Finding, SchemaReport, SchemaResult};
 use crate::LinkedSchema;
 use std::path::Path;
 
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_explain::{
     Advice, AdviceRequest, ApprovedCauses, ExampleSearch, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, SettingPlace,
     SettingSources, UpgradeOrder, Version,
@@ -66,7 +66,7 @@ impl Review {
 
     /// Checks the new schema of `history` against its earlier versions without asking a registry, and applies the
     /// project's `accept` entries to the report.
-    pub fn check_compatibility(&self, history: &History) -> Result<SchemaReport, Error> {
+    pub fn check_compatibility(&self, history: &History) -> Result<SchemaReport, Failure> {
         let mut report = CheckRules::of(history, self).check_compatibility(history)?;
         if report.verdict == SchemaResult::Incompatible && history.settings.name.is_some() {
             report.add_lints_and_hidden_losses(history, self)?;
@@ -99,14 +99,14 @@ impl<'a> CheckRules<'a> {
     }
 
     /// Returns the incompatibilities for which the compatibility level refuses the new schema, without advice on them.
-    pub(super) fn find_breaks(self, history: &History) -> Result<Vec<Finding>, Error> {
+    pub(super) fn find_breaks(self, history: &History) -> Result<Vec<Finding>, Failure> {
         let new = history.new.version(history.new.parsed()?);
         Ok(Comparer::run(self, history, &new, &parse_earlier(history)?).report.findings)
     }
 
     /// Checks the new schema of `history` by the compatibility level and policy, and returns its report. An unchanged
     /// schema, an invalid one and a first version need no comparison.
-    pub(super) fn check_compatibility(self, history: &History) -> Result<SchemaReport, Error> {
+    pub(super) fn check_compatibility(self, history: &History) -> Result<SchemaReport, Failure> {
         let source = history.new.own.label.clone();
         let level = Some(self.level);
         // A registry returns a version that it has, whatever rules have come since.
@@ -134,7 +134,7 @@ impl<'a> CheckRules<'a> {
 
     /// Compares a valid schema with its earlier versions. The report has the verdict, the order in which to upgrade
     /// clients, and advice on how to fix what was found.
-    fn compare_with_earlier(self, history: &History, new: &Version) -> Result<SchemaReport, Error> {
+    fn compare_with_earlier(self, history: &History, new: &Version) -> Result<SchemaReport, Failure> {
         let earlier = parse_earlier(history)?;
         let mut comparer = Comparer::run(self, history, new, &earlier);
         comparer.add_drift()?;
@@ -276,7 +276,7 @@ fn causes_of<'f>(approved: impl Iterator<Item = &'f Finding>, history: &History)
 }
 
 /// Parses the earlier versions that decide the verdict, and returns them with the newest first.
-fn parse_earlier(history: &History) -> Result<Vec<Version>, Error> {
+fn parse_earlier(history: &History) -> Result<Vec<Version>, Failure> {
     history.earlier.iter().rev().map(|old| Ok(old.version(old.parsed()?))).collect()
 }
 

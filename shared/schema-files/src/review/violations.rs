@@ -9,8 +9,8 @@ use super::history::History;
 use super::losses::review_change;
 use super::verdict::Review;
 use registrar_api::Violation;
-use registrar_client::Error;
-use registrar_explain::violations::{check_in, count_of_others, split_way_forward};
+use registrar_client::Failure;
+use registrar_explain::violations::count_of_others;
 use registrar_formats::review::{Checks, DATA_LOSS_RULE};
 use std::collections::HashSet;
 
@@ -20,8 +20,8 @@ pub(super) fn explain_violations(
     violations: &[&Violation],
     history: &History,
     review: &Review,
-) -> Result<(Vec<Finding>, bool), Error> {
-    let is_of_lint = |violation: &&Violation| check_in(&violation.message).is_some();
+) -> Result<(Vec<Finding>, bool), Failure> {
+    let is_of_lint = |violation: &&Violation| violation.check.is_some();
     let candidates = if violations.iter().any(is_of_lint) { review_as_server(history, review)? } else { Vec::new() };
 
     let mut findings = Vec::new();
@@ -35,7 +35,7 @@ pub(super) fn explain_violations(
                 continue;
             }
 
-            let check = check_in(&violation.message);
+            let check = violation.check.as_deref();
             let own = left.extract_if(.., |own| own.path == violation.path && check == Some(own.kind)).next();
             needs_older |= check.is_some() && own.is_none();
             findings.push(as_violation(violation, own.unwrap_or_default()));
@@ -46,7 +46,7 @@ pub(super) fn explain_violations(
 
 /// Runs all checks that a server's `Lint` rule can make, and returns a finding for each lint and each data loss. The
 /// `kind` of a finding is the name of its check.
-fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, Error> {
+fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, Failure> {
     let mut candidates = Vec::new();
     for field in review_change(history, &history.versions(), Checks::All, review)?.fields {
         candidates.extend(field.lint);
@@ -61,7 +61,7 @@ fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, 
 /// Which checks the rule has is not known here. If the findings of the checks that it has named are as many as `count`
 /// says, only those are returned. Otherwise all are, but only the named checks are attributed to the rule.
 fn unlisted(count: &Violation, listed: &[&Violation], mut left: Vec<Finding>) -> Vec<Finding> {
-    let checks: HashSet<_> = listed.iter().filter_map(|violation| check_in(&violation.message)).collect();
+    let checks: HashSet<_> = listed.iter().filter_map(|violation| violation.check.as_deref()).collect();
     let expected = count_of_others(count).unwrap_or_default();
     if left.iter().filter(|own| checks.contains(own.kind)).count() == expected {
         left.retain(|own| checks.contains(own.kind));
@@ -85,7 +85,7 @@ pub(super) fn as_violation(violation: &Violation, own: Finding) -> Finding {
     Finding {
         kind: REFUSED,
         path: path.clone(),
-        message: format!("content rule {rule}: {}", split_way_forward(message).0),
+        message: format!("content rule {rule}: {message}"),
         refused_by: [format!("the content rule {rule}")].into(),
         is_warning: false,
         needs_edit: false,

@@ -5,7 +5,7 @@ use super::FolderApply;
 use crate::finding::{Finding, FindingKind};
 use crate::inventory::shown;
 use registrar_client::view::{self, ConfigChange, ConfigRules, ScopeConfig};
-use registrar_client::{Error, carry_inherited};
+use registrar_client::{Failure, carry_inherited};
 use registrar_model::Subject;
 use registrar_text::Command;
 use serde_json::{Map, Value};
@@ -25,7 +25,7 @@ impl FolderApply<'_> {
         scope: &Subject,
         current_config: &Value,
         new_config: &Value,
-    ) -> Result<Option<Finding>, Error> {
+    ) -> Result<Option<Finding>, Failure> {
         let in_force = self.api.find(view::config_in_force(scope)).await?;
         let before = in_force.unwrap_or_else(|| ScopeConfig::of(current_config));
         let after = self.predict_in_force(scope, &before, current_config, new_config).await?;
@@ -62,7 +62,7 @@ impl FolderApply<'_> {
         before: &ScopeConfig,
         current_config: &Value,
         new_config: &Value,
-    ) -> Result<ScopeConfig, Error> {
+    ) -> Result<ScopeConfig, Failure> {
         let mut inherited_options = ConfigRules::OPTIONS.to_vec();
         inherited_options.retain(|&option| {
             before.has_rule_option(option) && current_config[option].is_null() && new_config[option].is_null()

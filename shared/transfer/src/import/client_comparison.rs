@@ -16,7 +16,7 @@ use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Caveat, Inventory, LEVEL, SettingKind};
 use crate::origins::server::FEW_SCOPES;
 use crate::version::VersionKey;
-use registrar_client::{Error, plain};
+use registrar_client::{Failure, plain};
 use registrar_model::Subject;
 use registrar_text::name_some;
 use serde_json::Value;
@@ -60,7 +60,7 @@ struct SubjectResult {
     /// The action with which the user can remove the `config_differences` that come from inherited options.
     remedy: Option<Remedy>,
     /// The error that ended the comparison of this subject between source and target early, if any.
-    failure: Option<Error>,
+    failure: Option<Failure>,
 }
 
 /// A configuration option, other than the compatibility level, whose value in force for a subject differs between the
@@ -83,7 +83,7 @@ impl ClientComparison<'_> {
     ///
     /// `second_read` reads the source again. It runs only if something differs, to tell whether the source has changed
     /// during the import.
-    pub(super) async fn run(&self, second_read: impl Future<Output = Result<SourceOutline, Error>>) -> ClientReport {
+    pub(super) async fn run(&self, second_read: impl Future<Output = Result<SourceOutline, Failure>>) -> ClientReport {
         let mut report = ClientReport::default();
         let mut results = match self.compare_all(&mut report.caveats).await {
             Ok(results) => results,
@@ -122,7 +122,7 @@ impl ClientComparison<'_> {
         report
     }
 
-    async fn compare_all(&self, caveats: &mut Vec<Caveat>) -> Result<Vec<SubjectResult>, Error> {
+    async fn compare_all(&self, caveats: &mut Vec<Caveat>) -> Result<Vec<SubjectResult>, Failure> {
         let (source, target) = self.views().await?;
 
         let mut subjects: BTreeSet<_> = self.first_read.subjects().cloned().collect();
@@ -156,7 +156,7 @@ impl ClientComparison<'_> {
     /// Returns a reader of what clients see for both source and target. Either both read in bulk or both ask for each
     /// subject, since a bulk read shows only latest versions. After `--only`, the latest versions may rightly differ,
     /// so nothing is read in bulk.
-    async fn views(&self) -> Result<(ClientView<'_>, ClientView<'_>), Error> {
+    async fn views(&self) -> Result<(ClientView<'_>, ClientView<'_>), Failure> {
         match (&self.first_read.catalog, &self.target.catalog) {
             (Some(source), Some(target)) if !self.copied.is_part && self.copied.subjects().len() > FEW_SCOPES => {
                 let source = Box::pin(ClientView::by_lists(self.source_api, source));
@@ -183,7 +183,7 @@ impl ClientComparison<'_> {
         source: &ClientView<'_>,
         target: &ClientView<'_>,
         result: &mut SubjectResult,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         let copy = self.options.mapping.subject(&result.subject);
         let wanted = source.versions(&result.subject).await?;
         result.is_live = wanted.latest.is_some();
@@ -365,7 +365,7 @@ fn describe(latest: Option<Latest>) -> String {
     }
 }
 
-fn not_compared(what: &str, failure: &Error) -> Caveat {
+fn not_compared(what: &str, failure: &Failure) -> Caveat {
     Caveat {
         summary: "not everything could be compared",
         warning: format!("{what} could not be compared as clients see them: {failure}"),

@@ -6,7 +6,7 @@ use crate::api::{Api, live_versions};
 use crate::config;
 use crate::inventory::{LEVEL, scope_of};
 use crate::origins::catalog::Catalog;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_client::calls::{self, Setting};
 use registrar_model::{ContextName, Subject};
 use serde::Deserialize;
@@ -56,7 +56,7 @@ impl<'a> ClientView<'a> {
     /// Creates a view of what clients get from a registry, by reading all latest versions in one list, and each
     /// context's configuration once. Later, the view sends separate requests only for subjects with settings of their
     /// own. The server must be a registrar.
-    pub(super) async fn by_lists(api: &'a Api, catalog: &Catalog) -> Result<Self, Error> {
+    pub(super) async fn by_lists(api: &'a Api, catalog: &Catalog) -> Result<Self, Failure> {
         let mut entries = Vec::new();
         let call = calls::schemas().flag("latestOnly", true).with("subjectPrefix", ":*:");
         api.each_schema(call, |entry| entries.push(VersionResponse::deserialize(entry))).await?;
@@ -74,7 +74,7 @@ impl<'a> ClientView<'a> {
     }
 
     /// Lists the live subjects of all contexts.
-    pub(super) async fn subjects(&self) -> Result<BTreeSet<Subject>, Error> {
+    pub(super) async fn subjects(&self) -> Result<BTreeSet<Subject>, Failure> {
         if let Some(lists) = &self.lists {
             return Ok(lists.latest.keys().cloned().collect());
         }
@@ -95,7 +95,7 @@ impl<'a> ClientView<'a> {
         Ok(subjects)
     }
 
-    pub(super) async fn versions(&self, subject: &Subject) -> Result<LiveVersions, Error> {
+    pub(super) async fn versions(&self, subject: &Subject) -> Result<LiveVersions, Failure> {
         if let Some(lists) = &self.lists {
             let latest = lists.latest.get(subject).copied();
             return Ok(LiveVersions { numbers: latest.iter().map(|latest| latest.version).collect(), latest });
@@ -110,7 +110,7 @@ impl<'a> ClientView<'a> {
     }
 
     /// Returns the configuration that is in force for a subject. It always has a level.
-    pub(super) async fn config(&self, subject: &Subject) -> Result<Value, Error> {
+    pub(super) async fn config(&self, subject: &Subject) -> Result<Value, Failure> {
         if let Some(lists) = &self.lists
             && !lists.configured.contains(subject)
             && let Some(config) = lists.context_configs.get(subject.context())
@@ -121,7 +121,7 @@ impl<'a> ClientView<'a> {
     }
 }
 
-async fn read_versions(api: &Api, subject: &Subject) -> Result<LiveVersions, Error> {
+async fn read_versions(api: &Api, subject: &Subject) -> Result<LiveVersions, Failure> {
     let numbers = api.numbers(live_versions(subject)).await?;
     let Some(&highest) = numbers.last() else { return Ok(LiveVersions::default()) };
 
@@ -138,7 +138,7 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<LiveVersions, Err
 
 /// Reads the configuration that applies to a subject or context. Old releases respond with 404 for a level that is
 /// inherited, so the context and the top level are asked next.
-async fn config_in_force(api: &Api, subject: &Subject) -> Result<Value, Error> {
+async fn config_in_force(api: &Api, subject: &Subject) -> Result<Value, Failure> {
     let mut scopes = vec![subject.clone(), scope_of(subject.context()), Subject::parse("")];
     scopes.dedup();
 

@@ -13,7 +13,7 @@ use http::StatusCode;
 use http::header::ETAG;
 use registrar_client::calls::{self, Setting};
 use registrar_client::view;
-use registrar_client::{Call, Error, Transport};
+use registrar_client::{Call, Failure, Transport};
 use registrar_model::Subject;
 
 /// The value of the query parameter `ifId` or `ifMatch` that lets a write succeed only if the version or configuration
@@ -50,7 +50,7 @@ impl Target<'_> {
     /// Fails if the target has the version `key` with a schema id that is not among the expected `ids`, which means
     /// that another writer has registered it. The check is left out if the target is a registrar, and this import has
     /// switched the subject or its context to IMPORT mode without force.
-    pub(super) async fn check_version(self, key: &VersionKey, ids: &[Option<u32>]) -> Result<(), Error> {
+    pub(super) async fn check_version(self, key: &VersionKey, ids: &[Option<u32>]) -> Result<(), Failure> {
         // In a first copy into a registrar, the read would only double the calls.
         if self.plan.opens(&key.subject) && self.read.catalog.is_some() {
             return Ok(());
@@ -61,7 +61,7 @@ impl Target<'_> {
         Ok(())
     }
 
-    pub(super) async fn check_mode(self, subject: &Subject) -> Result<(), Error> {
+    pub(super) async fn check_mode(self, subject: &Subject) -> Result<(), Failure> {
         if self.read.mode(subject) != IMPORT {
             return Ok(());
         }
@@ -74,7 +74,7 @@ impl Target<'_> {
 
     /// Adds to a request the condition that the scope's configuration is still as it was read. It reads the
     /// configuration again first, and fails if another writer has changed it.
-    pub(super) async fn if_config_unchanged<T>(self, scope: &Subject, change: Call<T>) -> Result<Call<T>, Error> {
+    pub(super) async fn if_config_unchanged<T>(self, scope: &Subject, change: Call<T>) -> Result<Call<T>, Failure> {
         let call = calls::setting(Setting::Config, scope);
         let response = self.api.respond(&call).await?;
         let now = (response.status() != StatusCode::NOT_FOUND).then(|| self.api.read(&call, &response)).transpose()?;

@@ -11,7 +11,7 @@ use crate::inventory::{IMPORT, Inventory, shown};
 use crate::origins::one_subject;
 use registrar_client::calls::{self, key_registry, rules};
 use registrar_client::view::is_refusal;
-use registrar_client::{Call, Error};
+use registrar_client::{Call, Failure};
 use registrar_model::{Subject, SubjectGlob};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -51,7 +51,7 @@ impl EntryPlan {
 
     /// Turns the planned deletes and undeletes of DEKs into conflicts in each subject that has left IMPORT mode on the
     /// target. KEKs need no such care, because a KEK with a live DEK cannot be deleted.
-    pub(super) async fn spare_taken_over(&mut self, target: &Api) -> Result<(), Error> {
+    pub(super) async fn spare_taken_over(&mut self, target: &Api) -> Result<(), Failure> {
         let changes = self.steps.iter().filter(|(key, step)| key.kind == EntryKind::Dek && *step != Step::Create);
         let subjects: BTreeSet<_> = changes.map(|(key, _)| key.scope.clone()).collect();
 
@@ -85,7 +85,7 @@ impl EntryPlan {
         api: &Api,
         source: &Inventory,
         kinds: &[EntryKind],
-    ) -> Result<Vec<Finding>, Error> {
+    ) -> Result<Vec<Finding>, Failure> {
         // The versions of a DEK are one item, and the drafts of a subject must ascend. So each scope is written in
         // order.
         let mut waves: BTreeMap<_, BTreeMap<_, Vec<_>>> = BTreeMap::new();
@@ -247,7 +247,7 @@ fn request_for_step(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAn
 
 /// Returns the names of the shared KEKs for which the target does not return decrypted DEKs. It tests one live DEK of
 /// each. Clients without access to the KMS rely on the registry to decrypt them.
-pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<String>, Error> {
+pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<String>, Failure> {
     let mut asked = BTreeSet::new();
     let mut locked = Vec::new();
     for (key, dek) in source.entries_of(EntryKind::Dek).filter(|(_, dek)| dek["deleted"] != true) {
@@ -283,7 +283,7 @@ pub(super) fn named_keks(source: &Inventory) -> BTreeSet<(&Subject, &str)> {
 }
 
 /// Finds the KEKs that the rules of a source name, which neither that source nor the target has.
-pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Finding>, Error> {
+pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Finding>, Failure> {
     let mut named = named_keks(source);
     named.retain(|(_, name)| !source.entries.contains_key(&EntryKey::of_registry(EntryKind::Kek, *name)));
     let known = if named.is_empty() { None } else { api.list(calls::keks()).await? }.unwrap_or_default();

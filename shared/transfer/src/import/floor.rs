@@ -6,7 +6,7 @@ use crate::api::Api;
 use crate::inventory::Inventory;
 use registrar_api::{MAX_RESERVED_CONTEXTS, ReservedIds};
 use registrar_client::view::is_refusal;
-use registrar_client::{Error, ErrorKind, calls};
+use registrar_client::{ErrorKind, Failure, calls};
 use registrar_model::ContextName;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -24,7 +24,7 @@ pub(super) struct GivenIds {
 impl GivenIds {
     /// Fails if `--first-id` is not above the source's highest id or is beyond the target's id range, or if the target
     /// is no registrar. Without that option, it checks nothing.
-    pub(super) async fn check(&self, api: &Api, options: &ImportOptions, target: &Inventory) -> Result<(), Error> {
+    pub(super) async fn check(&self, api: &Api, options: &ImportOptions, target: &Inventory) -> Result<(), Failure> {
         let Some(first_id) = options.first_id else { return Ok(()) };
         let last = self.highest.values().copied().max().unwrap_or(0);
         if first_id <= last {
@@ -78,7 +78,7 @@ impl GivenIds {
         options: &ImportOptions,
         target: &mut Inventory,
         replaces_source: bool,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         // The floor applies to all contexts, so a partial import into a registry in use does not copy it.
         let is_whole = options.only.is_empty() && options.mapping.map_context.is_empty();
         let source_floor = if replaces_source || is_whole { self.floor } else { None };
@@ -109,7 +109,7 @@ impl GivenIds {
     }
 
     /// Raises each id counter of the target that is below the source's highest id in that context.
-    async fn raise_counters(&self, api: &Api, options: &ImportOptions, target: &mut Inventory) -> Result<(), Error> {
+    async fn raise_counters(&self, api: &Api, options: &ImportOptions, target: &mut Inventory) -> Result<(), Failure> {
         let behind: Vec<_> =
             self.highest.iter().filter(|&(context, id)| target.highest_ids.get(context) < Some(id)).collect();
         for group in behind.chunks(MAX_RESERVED_CONTEXTS) {
@@ -129,7 +129,7 @@ impl GivenIds {
 }
 
 /// Asks the target never to give these ids to new schemas. Returns the reason if it refuses, or is no registrar.
-async fn send_reservation(api: &Api, target: &Inventory, ids: ReservedIds) -> Result<Option<String>, Error> {
+async fn send_reservation(api: &Api, target: &Inventory, ids: ReservedIds) -> Result<Option<String>, Failure> {
     if target.catalog.is_none() {
         return Ok(Some("only a registrar can reserve ids".to_owned()));
     }

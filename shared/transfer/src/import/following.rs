@@ -8,7 +8,7 @@ use crate::api::Api;
 use crate::inventory::{Inventory, SettingKind, scope_of};
 use crate::origins::one_subject;
 use registrar_api::{Change, Changes};
-use registrar_client::{Error, Transport, calls};
+use registrar_client::{Failure, Transport, calls};
 use registrar_model::Subject;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,7 +28,7 @@ pub(super) struct WatchState {
 impl WatchState {
     /// Updates the cached source from its change feed. Returns `true` if `import --watch` has nothing to do in this
     /// round: both registries are cached, and no subject has changed or needs to be read again on the target.
-    pub(super) async fn catch_up(&mut self, api: &Api, mapping: &Mapping) -> Result<bool, Error> {
+    pub(super) async fn catch_up(&mut self, api: &Api, mapping: &Mapping) -> Result<bool, Failure> {
         let Some(source) = &mut self.source else { return Ok(false) };
         match (source.refresh(api, &|subject| mapping.skips(subject)).await?, &mut self.target) {
             (None, _) => self.source = None,
@@ -45,8 +45,8 @@ impl WatchState {
         api: &Api,
         options: &ImportOptions,
         is_whole: bool,
-        read_whole: impl Future<Output = Result<Inventory, Error>>,
-    ) -> Result<Inventory, Error> {
+        read_whole: impl Future<Output = Result<Inventory, Failure>>,
+    ) -> Result<Inventory, Failure> {
         if !is_whole && let Some(cached) = &self.source {
             return Ok(cached.inventory.clone());
         }
@@ -69,7 +69,7 @@ impl WatchState {
 
     /// Takes the cached inventory of the target, if there is one. It first reads again the subjects that have changed
     /// on the source, were written to the target, or were in conflict.
-    pub(super) async fn target(&mut self, api: &Api) -> Result<Option<Inventory>, Error> {
+    pub(super) async fn target(&mut self, api: &Api) -> Result<Option<Inventory>, Failure> {
         let Some(CachedTarget { mut inventory, stale }) = self.target.take() else { return Ok(None) };
         one_subject::read_into(api, &stale, &mut inventory).await?;
         texts::canonicalize_foreign(&mut inventory);
@@ -119,7 +119,7 @@ impl CachedSource {
         &mut self,
         api: &Api,
         skips: &dyn Fn(&Subject) -> bool,
-    ) -> Result<Option<BTreeSet<Subject>>, Error> {
+    ) -> Result<Option<BTreeSet<Subject>>, Failure> {
         let Some((changes, cursor)) = read_feed(api, &self.cursor).await? else { return Ok(None) };
         let mut changed = BTreeSet::new();
         for change in changes.iter().filter(|change| !IGNORED.iter().any(|kind| is(change, kind))) {
@@ -147,7 +147,7 @@ impl CachedSource {
 
 /// Reads the source's change feed from `cursor` to its end, and returns the changes and the new cursor. Returns `None`
 /// if the source refuses the request with 400, 403, 404 or 410, as it does for an expired cursor.
-pub(super) async fn read_feed(api: &Api, cursor: &str) -> Result<Option<(Vec<Change>, String)>, Error> {
+pub(super) async fn read_feed(api: &Api, cursor: &str) -> Result<Option<(Vec<Change>, String)>, Failure> {
     let mut cursor = cursor.to_owned();
     let mut changes = Vec::new();
     loop {

@@ -7,7 +7,7 @@ use crate::finding::Finding;
 use crate::inventory::Inventory;
 use crate::origins::server_entries;
 use futures_util::future::LocalBoxFuture;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_model::Subject;
 
 /// Copies all key encryption keys (KEKs) from `source` to `target`, and the data keys (DEKs) of the subjects for which
@@ -17,7 +17,7 @@ pub fn copy_keys<'a>(
     source: &'a Api,
     target: &'a Api,
     rename: &'a dyn Fn(&Subject) -> Option<Subject>,
-) -> LocalBoxFuture<'a, Result<Vec<Finding>, Error>> {
+) -> LocalBoxFuture<'a, Result<Vec<Finding>, Failure>> {
     Box::pin(read_and_write_keys(source, target, rename))
 }
 
@@ -25,7 +25,7 @@ async fn read_and_write_keys(
     source: &Api,
     target: &Api,
     rename: &dyn Fn(&Subject) -> Option<Subject>,
-) -> Result<Vec<Finding>, Error> {
+) -> Result<Vec<Finding>, Failure> {
     let mut wanted = Inventory::default();
     server_entries::read_key_registry(source, &mut wanted, &|subject| rename(subject).is_none(), false).await?;
     let renamed = wanted.entries.into_iter().filter_map(|(key, entry)| {

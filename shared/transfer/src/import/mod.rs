@@ -49,7 +49,7 @@ use futures_util::future::LocalBoxFuture;
 use futures_util::stream::LocalBoxStream;
 use journal::Journal;
 use journal_file::JournalFile;
-use registrar_client::{Error, ErrorKind, calls};
+use registrar_client::{ErrorKind, Failure, calls};
 use registrar_model::{Subject, SubjectGlob};
 use serde::Serialize;
 use session::{Round, Session};
@@ -61,7 +61,7 @@ use std::time::Duration;
 pub type StopRequests = LocalBoxStream<'static, ()>;
 
 /// A function that begins to listen for requests to stop `import --watch`, such as a Ctrl-C.
-pub type ListenForStop = fn() -> Result<StopRequests, Error>;
+pub type ListenForStop = fn() -> Result<StopRequests, Failure>;
 
 /// How an import runs.
 #[derive(Debug)]
@@ -142,7 +142,7 @@ pub struct Import {
 
 impl Import {
     /// Prepares an import into the registry of `api`. It reads the state file, if an earlier import has left one.
-    pub fn open(api: Api, mut options: ImportOptions) -> Result<Self, Error> {
+    pub fn open(api: Api, mut options: ImportOptions) -> Result<Self, Failure> {
         options.mapping.read_skip_file()?;
         let (file, journal) = JournalFile::open(&options.state, &api.name)?;
         Ok(Self { options, api, file, journal })
@@ -157,11 +157,11 @@ impl Import {
     /// Abandons an unfinished import: it removes its placeholder schemas, and restores the modes that it has switched
     /// to IMPORT. Returns how many subjects and contexts the state file lists as switched. One that has left IMPORT
     /// mode since is counted too, but is not changed.
-    pub fn abandon(self) -> LocalBoxFuture<'static, Result<usize, Error>> {
+    pub fn abandon(self) -> LocalBoxFuture<'static, Result<usize, Failure>> {
         Box::pin(self.release_target())
     }
 
-    async fn release_target(mut self) -> Result<usize, Error> {
+    async fn release_target(mut self) -> Result<usize, Failure> {
         for name in &self.journal.placeholders {
             reservation::remove(&self.api, &Subject::parse(name)).await?;
         }
@@ -176,7 +176,7 @@ impl Import {
 
     /// Continues from the journal of a finished watch of this target, if this import has `--watch` or
     /// `--delete-missing`. That journal is dropped if the target was emptied since.
-    async fn load_finished_watch(&mut self) -> Result<(), Error> {
+    async fn load_finished_watch(&mut self) -> Result<(), Failure> {
         let Some(finished) = self.file.take_finished(&self.api.name) else { return Ok(()) };
         if Box::pin(self.was_target_emptied(&finished)).await? {
             return Ok(());
@@ -192,7 +192,7 @@ impl Import {
 
     /// Returns whether the target has none of the subjects of a finished `import --watch`. Subjects hidden from these
     /// credentials seem absent too, so it returns false if the target reports any, which only a registrar does.
-    async fn was_target_emptied(&self, finished: &Journal) -> Result<bool, Error> {
+    async fn was_target_emptied(&self, finished: &Journal) -> Result<bool, Failure> {
         let Some(names) = self.api.list(calls::subjects().flag("deleted", true)).await? else { return Ok(false) };
         if names.iter().any(|name| finished.watch.custody(&Subject::parse(name)).is_some()) {
             return Ok(false);
@@ -201,11 +201,11 @@ impl Import {
     }
 
     /// Copies the source to the target. With `--watch`, it uses `listen` to learn when the user asks it to stop.
-    pub fn run(self, source: Source, listen: ListenForStop) -> LocalBoxFuture<'static, Result<ImportOutcome, Error>> {
+    pub fn run(self, source: Source, listen: ListenForStop) -> LocalBoxFuture<'static, Result<ImportOutcome, Failure>> {
         Box::pin(self.copy_source(source, listen))
     }
 
-    async fn copy_source(mut self, source: Source, listen: ListenForStop) -> Result<ImportOutcome, Error> {
+    async fn copy_source(mut self, source: Source, listen: ListenForStop) -> Result<ImportOutcome, Failure> {
         source.api().into_iter().chain([&self.api]).try_for_each(Api::require_whole)?;
         if let Some(table) = &source.id_table {
             table.earlier_rows()?;
@@ -235,7 +235,7 @@ async fn copy(
     session: &mut Session<'_>,
     options: &ImportOptions,
     listen: ListenForStop,
-) -> Result<ImportOutcome, Error> {
+) -> Result<ImportOutcome, Failure> {
     // A watch that has begun goes on beside its conflicts, also after a restart.
     let is_resumed_watch = session.is_resumed_watch();
     let mut round = session.read(true).await?;
@@ -266,7 +266,7 @@ async fn watch(
     pause: Duration,
     mut stop: StopRequests,
     note: Note,
-) -> Result<Round, Error> {
+) -> Result<Round, Failure> {
     session.write(&mut first).await?;
     drop(first);
 
@@ -290,7 +290,7 @@ async fn watch(
     }
 }
 
-async fn follow(session: &mut Session<'_>, note: Note, is_last: bool) -> Result<Round, Error> {
+async fn follow(session: &mut Session<'_>, note: Note, is_last: bool) -> Result<Round, Failure> {
     let mut round = session.read(is_last).await?;
     session.check_range(&round).await?;
     let planned = round.plan.changes();

@@ -9,7 +9,7 @@ use http::StatusCode;
 use registrar_api::Mode;
 use registrar_client::calls::{self, Setting};
 use registrar_client::view::refuses_setting;
-use registrar_client::{Error, Transport};
+use registrar_client::{Failure, Transport};
 use registrar_model::Subject;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ const MANY_SUBJECTS: usize = 200;
 
 /// Switches a subject without versions to IMPORT mode. It checks again just before that there are none, because the
 /// switch drops soft-deleted versions.
-pub(super) async fn switch(api: &Api, subject: &Subject) -> Result<(), Error> {
+pub(super) async fn switch(api: &Api, subject: &Subject) -> Result<(), Failure> {
     if !api.numbers(all_versions(subject)).await?.is_empty() {
         return Err(api.fault(&format!("another writer has registered {subject}")));
     }
@@ -29,13 +29,13 @@ pub(super) async fn switch(api: &Api, subject: &Subject) -> Result<(), Error> {
 }
 
 /// Switches a scope that may have versions to IMPORT mode. It sends `force=true`, with which no version is dropped.
-pub(super) async fn force(api: &Api, scope: &Subject) -> Result<(), Error> {
+pub(super) async fn force(api: &Api, scope: &Subject) -> Result<(), Failure> {
     api.change(calls::set(Setting::Mode, scope, json!({ "mode": IMPORT })).flag("force", true)).await
 }
 
 /// Switches a subject or context of the plan to IMPORT mode. Fails if the plan takes it for empty, and another writer
 /// has registered something there since.
-pub(super) async fn open(api: &Api, plan: &ImportPlan, scope: &Subject) -> Result<(), Error> {
+pub(super) async fn open(api: &Api, plan: &ImportPlan, scope: &Subject) -> Result<(), Failure> {
     if !scope.is_context() && !plan.forced.contains(scope) {
         return switch(api, scope).await;
     }
@@ -52,7 +52,7 @@ pub(super) async fn open(api: &Api, plan: &ImportPlan, scope: &Subject) -> Resul
 /// Makes the plan switch a whole context to IMPORT mode instead of many of its subjects, which saves requests. The
 /// target must be a registrar that hides no subject, and the context must be empty and READWRITE, with a mode that the
 /// caller may change.
-pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) -> Result<(), Error> {
+pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) -> Result<(), Failure> {
     let mut counts: BTreeMap<Subject, usize> = BTreeMap::new();
     plan.switches.iter().for_each(|subject| *counts.entry(scope_of(subject.context())).or_default() += 1);
     for subject in target.subjects() {
@@ -77,7 +77,7 @@ pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) 
 
 /// Fails if the target cannot take schemas with their ids: it is Apicurio, or has no route that sets a mode. It probes
 /// with an invalid mode, so nothing changes.
-pub(super) async fn check_support(api: &Api) -> Result<(), Error> {
+pub(super) async fn check_support(api: &Api) -> Result<(), Failure> {
     api.require_given_ids()?;
 
     let response = api.respond(&calls::set(Setting::Mode, reservation::SUBJECT, json!({ "mode": "PROBE" }))).await?;
@@ -88,19 +88,19 @@ pub(super) async fn check_support(api: &Api) -> Result<(), Error> {
     Ok(())
 }
 
-async fn set(api: &Api, scope: &Subject, mode: &str) -> Result<(), Error> {
+async fn set(api: &Api, scope: &Subject, mode: &str) -> Result<(), Failure> {
     api.change(calls::set(Setting::Mode, scope, json!({ "mode": mode }))).await
 }
 
 /// Gives a subject or context on the target the mode that it has on the source.
 /// Returns the reason if the target refuses it.
-pub(super) async fn offer(api: &Api, scope: &Subject, mode: &str) -> Result<Option<String>, Error> {
+pub(super) async fn offer(api: &Api, scope: &Subject, mode: &str) -> Result<Option<String>, Failure> {
     api.attempt(calls::set(Setting::Mode, scope, json!({ "mode": mode })), refuses_setting).await
 }
 
 /// Restores the mode that a subject had before the import switched it to IMPORT. `None` removes its own mode. Nothing
 /// changes if its own mode is no longer IMPORT, since another writer may have changed it.
-pub(super) async fn give_back(api: &Api, subject: &Subject, old: Option<&str>) -> Result<(), Error> {
+pub(super) async fn give_back(api: &Api, subject: &Subject, old: Option<&str>) -> Result<(), Failure> {
     let own = api.find(calls::setting(Setting::Mode, subject).read_as::<Mode<'_>>()).await?;
     if own.and_then(|own| own.mode).is_none_or(|mode| mode != IMPORT) {
         return Ok(());
@@ -112,7 +112,7 @@ pub(super) async fn give_back(api: &Api, subject: &Subject, old: Option<&str>) -
 }
 
 /// Restores the modes that the subjects had before the import switched them to IMPORT, and notes that in the journal.
-pub(super) async fn release(api: &Api, journal: &mut Journal, subjects: &[Subject]) -> Result<(), Error> {
+pub(super) async fn release(api: &Api, journal: &mut Journal, subjects: &[Subject]) -> Result<(), Failure> {
     api.workers.each("giving back", subjects, async |one| give_back(api, one, journal.old_mode(one)).await).await?;
     journal.release(subjects);
     Ok(())

@@ -7,7 +7,7 @@ use crate::inventory::{Inventory, shown};
 use crate::origins::catalog::Catalog;
 use crate::origins::{one_subject, server, server_entries};
 use registrar_client::calls::{self, associations, drafts};
-use registrar_client::{Error, Transport};
+use registrar_client::{Failure, Transport};
 use registrar_model::{ContextName, Subject, SubjectGlob};
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -25,7 +25,7 @@ pub(crate) async fn read_matching(
     api: &Api,
     only: &[String],
     extra_scopes: &BTreeSet<Subject>,
-) -> Result<Option<Inventory>, Error> {
+) -> Result<Option<Inventory>, Failure> {
     if api.is_apicurio() || !lists_all_drafts(api).await? {
         return Ok(None);
     }
@@ -37,7 +37,7 @@ pub(crate) async fn read_matching(
     }
 }
 
-async fn lists_all_drafts(api: &Api) -> Result<bool, Error> {
+async fn lists_all_drafts(api: &Api) -> Result<bool, Failure> {
     let call = drafts::all().with("limit", 1);
     let response = api.respond(&call).await?;
     Ok(api.read(&call, &response).is_ok() && drafts::warning(response.headers()).is_none())
@@ -50,7 +50,7 @@ async fn read_part(
     api: &Api,
     globs: &[SubjectGlob],
     extra_scopes: &BTreeSet<Subject>,
-) -> Result<Option<Inventory>, Error> {
+) -> Result<Option<Inventory>, Failure> {
     let drafts = api.list(drafts::all()).await?.unwrap_or_default();
     let drafted: BTreeSet<_> = drafts.iter().map(|draft| Subject::parse(&draft.subject)).collect();
     let mut chosen_subjects = extra_scopes | &drafted;
@@ -94,7 +94,7 @@ async fn read_with_dependencies(
     globs: &[SubjectGlob],
     mut chosen_subjects: BTreeSet<Subject>,
     inventory: &mut Inventory,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     one_subject::read_into(api, &chosen_subjects, inventory).await?;
     let aliased_subjects = read_aliased_subjects(api, &chosen_subjects, inventory).await?;
     chosen_subjects.extend(aliased_subjects);
@@ -123,7 +123,7 @@ async fn read_aliased_subjects(
     api: &Api,
     chosen: &BTreeSet<Subject>,
     inventory: &mut Inventory,
-) -> Result<BTreeSet<Subject>, Error> {
+) -> Result<BTreeSet<Subject>, Failure> {
     let mut subjects: BTreeSet<_> = chosen.iter().flat_map(|subject| alias_targets(inventory, subject)).collect();
     subjects.retain(|subject| !subject.is_context() && !chosen.contains(subject));
     one_subject::read_into(api, &subjects, inventory).await?;
@@ -133,7 +133,7 @@ async fn read_aliased_subjects(
 /// Whether the server has its data in a folder or in memory, where a scan is fast and is not billed. The server
 /// tells that only in the response that lists a subject's refused requests. The subject for that request is made
 /// from `glob`, since the caller's permissions may be limited to such names.
-async fn is_scan_cheap(api: &Api, glob: &SubjectGlob) -> Result<bool, Error> {
+async fn is_scan_cheap(api: &Api, glob: &SubjectGlob) -> Result<bool, Failure> {
     let subject = glob.0.replace(":*:", "").replace('*', "x");
     let call = calls::refusals(&subject);
     let response = api.respond(&call).await?;
@@ -147,7 +147,7 @@ fn contexts_of(inventory: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<Co
 
 /// Lists the subjects that may match `glob`. Returns `None` if the pattern has no prefix that narrows the list and
 /// matches most subjects, since the registry is then faster to read as a whole.
-async fn list_candidates(api: &Api, glob: &SubjectGlob) -> Result<Option<Vec<Subject>>, Error> {
+async fn list_candidates(api: &Api, glob: &SubjectGlob) -> Result<Option<Vec<Subject>>, Failure> {
     if !glob.0.contains('*') {
         return Ok(Some(vec![Subject::parse(&glob.0)]));
     }
@@ -177,7 +177,7 @@ async fn read_referenced_subjects(
     api: &Api,
     chosen: &BTreeSet<Subject>,
     inventory: &mut Inventory,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     let mut read = chosen | &inventory.scopes();
     loop {
         let needed = needed_versions(inventory, chosen).into_iter().map(|key| key.subject);
@@ -190,7 +190,7 @@ async fn read_referenced_subjects(
     }
 }
 
-async fn read_associations(api: &Api, chosen: &BTreeSet<Subject>, inventory: &mut Inventory) -> Result<(), Error> {
+async fn read_associations(api: &Api, chosen: &BTreeSet<Subject>, inventory: &mut Inventory) -> Result<(), Failure> {
     let read = async |subject: &Subject| {
         let mut entries =
             api.list(associations::by_subject(shown(subject)).read_as::<Vec<Value>>()).await?.unwrap_or_default();

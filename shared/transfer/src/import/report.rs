@@ -10,7 +10,7 @@ use crate::entries::{EntryKind, HISTORY};
 use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, SettingKind};
 use crate::verify::{check_id, ids};
-use registrar_client::Error;
+use registrar_client::Failure;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,7 +50,7 @@ pub struct Comparison {
 impl Comparison {
     /// Compares the versions, settings and other data that were read from source and target. It also fetches each of
     /// the source's schema ids from the target, as a consumer does.
-    pub(super) async fn of(api: &Api, source: &Inventory, target: &Inventory) -> Result<Self, Error> {
+    pub(super) async fn of(api: &Api, source: &Inventory, target: &Inventory) -> Result<Self, Failure> {
         let mut comparison = Self { not_copied: source.left_out.clone(), ..Self::default() };
         comparison.compare_entries(source, target);
         if source.hides_keks {

@@ -3,7 +3,7 @@
 use super::modes;
 use crate::api::Api;
 use crate::inventory::Inventory;
-use registrar_client::{Error, calls};
+use registrar_client::{Failure, calls};
 use registrar_model::{ContextName, IdRange, Subject};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -20,7 +20,7 @@ pub(super) async fn raise_counters(
     source: &Inventory,
     target: &Inventory,
     failed_subjects: &BTreeSet<&Subject>,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     for (context, highest_id) in &source.highest_ids {
         let placeholder = Subject::new(context.clone(), SUBJECT);
         if target.has_versions(&placeholder) {
@@ -42,7 +42,7 @@ async fn has_written_id(
     context: &ContextName,
     id: u32,
     failed_subjects: &BTreeSet<&Subject>,
-) -> Result<bool, Error> {
+) -> Result<bool, Failure> {
     for (key, version) in &source.versions {
         if key.subject.context() != context || version.id < id {
             continue;
@@ -59,7 +59,7 @@ async fn has_written_id(
 }
 
 /// Imports a schema with `id` into the `placeholder` subject, and then removes that subject, even after a failure.
-async fn use_up_id(api: &Api, placeholder: &Subject, id: u32) -> Result<(), Error> {
+async fn use_up_id(api: &Api, placeholder: &Subject, id: u32) -> Result<(), Failure> {
     modes::switch(api, placeholder).await?;
     let schema = json!({ "title": SUBJECT, "not": {} }).to_string();
     let body = json!({ "id": id, "version": 1, "schemaType": "JSON", "schema": schema });
@@ -77,14 +77,14 @@ pub(super) fn placeholders(source: &Inventory) -> impl Iterator<Item = String> {
 }
 
 /// Permanently deletes a placeholder subject, which only served to raise an id counter, and its mode, if they exist.
-pub(super) async fn remove(api: &Api, subject: &Subject) -> Result<(), Error> {
+pub(super) async fn remove(api: &Api, subject: &Subject) -> Result<(), Failure> {
     api.change_if_present(calls::delete_subject(subject)).await?;
     api.change_if_present(calls::delete_subject(subject).flag("permanent", true)).await?;
     modes::give_back(api, subject, None).await
 }
 
 /// Reads the range from which a registry gives ids to new schemas. Returns all ids if it reports no range.
-pub(super) async fn range(api: &Api) -> Result<IdRange, Error> {
+pub(super) async fn range(api: &Api) -> Result<IdRange, Failure> {
     let deployment = api.find_if_supported(calls::deployment()).await?.unwrap_or_default();
     Ok(deployment.id_range.as_deref().and_then(IdRange::parse).unwrap_or(IdRange::ALL))
 }

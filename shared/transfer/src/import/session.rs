@@ -19,7 +19,7 @@ use crate::origins::catalog::Catalog;
 use crate::origins::server::ReadOptions;
 use crate::origins::{glue, server, server_entries};
 use crate::soundness;
-use registrar_client::{Error, ErrorKind};
+use registrar_client::{ErrorKind, Failure};
 use registrar_model::Subject;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -121,12 +121,12 @@ impl<'a> Session<'a> {
     }
 
     /// Returns whether the source's change feed shows that the next round of `import --watch` would have nothing to do.
-    pub(super) async fn is_at_rest(&mut self) -> Result<bool, Error> {
+    pub(super) async fn is_at_rest(&mut self) -> Result<bool, Failure> {
         let Some(api) = self.source.api() else { return Ok(false) };
         self.following.catch_up(api, &self.options.mapping).await
     }
 
-    pub(super) async fn read(&mut self, with_entries: bool) -> Result<Round, Error> {
+    pub(super) async fn read(&mut self, with_entries: bool) -> Result<Round, Failure> {
         self.is_intermediate_round = !with_entries;
         let desired =
             Box::pin(self.source.read(self.options, with_entries, &mut self.following, &mut self.journal.source))
@@ -153,7 +153,7 @@ impl<'a> Session<'a> {
         Ok(round)
     }
 
-    async fn read_target(&mut self, source: &Inventory) -> Result<Inventory, Error> {
+    async fn read_target(&mut self, source: &Inventory) -> Result<Inventory, Failure> {
         let api = &self.api;
         let complete = self.options.complete;
         let access = if complete { server_entries::read_access(api).await? } else { Vec::new() };
@@ -177,7 +177,7 @@ impl<'a> Session<'a> {
 
     /// Reads the target, and replaces the round's plans with the writes that are still needed to reach the desired
     /// state. `plan` covers versions and settings, and `entries` covers the rest, such as KEKs, DEKs and drafts.
-    async fn plan(&mut self, Round { desired, target, plan, entries }: &mut Round) -> Result<(), Error> {
+    async fn plan(&mut self, Round { desired, target, plan, entries }: &mut Round) -> Result<(), Failure> {
         *target = match self.following.target(&self.api).await? {
             Some(cached_target) => cached_target,
             None => self.read_target(&desired.inventory).await?,
@@ -247,7 +247,7 @@ impl<'a> Session<'a> {
 
     /// Fails if the target does not support IMPORT mode. It checks only a target that is no registrar, and only if the
     /// plan switches a mode or is blocked by a conflict.
-    pub(super) async fn check_target(&self, Round { target, plan, .. }: &Round) -> Result<(), Error> {
+    pub(super) async fn check_target(&self, Round { target, plan, .. }: &Round) -> Result<(), Failure> {
         let needs_import = !plan.switches.is_empty() || plan.is_blocked();
         if needs_import && target.catalog.is_none() { modes::check_support(&self.api).await } else { Ok(()) }
     }
@@ -279,7 +279,7 @@ impl<'a> Session<'a> {
     }
 
     /// Fails if the import has `--watch`, and source and target could assign the same id to different new schemas.
-    pub(super) async fn check_range(&self, round: &Round) -> Result<(), Error> {
+    pub(super) async fn check_range(&self, round: &Round) -> Result<(), Failure> {
         if self.options.watch.is_none() || round.desired.uuids.is_some() {
             return Ok(());
         }
@@ -292,7 +292,7 @@ impl<'a> Session<'a> {
         &mut self,
         Round { desired, target, .. }: &mut Round,
         writes: bool,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         desired.given.check(&self.api, self.options, target).await?;
         let is_resumed =
             self.held() > 0 && target.versions.keys().all(|key| desired.inventory.versions.contains_key(key));
@@ -305,7 +305,7 @@ impl<'a> Session<'a> {
 
     /// Makes the writes of one round on the target: removals first, then KEKs and DEKs, then versions and settings.
     /// Returns how many versions and settings the target has refused.
-    pub(super) async fn write(&mut self, round: &mut Round) -> Result<usize, Error> {
+    pub(super) async fn write(&mut self, round: &mut Round) -> Result<usize, Failure> {
         if !round.plan.dissociations.is_empty() {
             writer::dissociate(&self.api, &round.plan, &round.target).await?;
             for (subject, association) in &round.plan.dissociations {
@@ -338,7 +338,7 @@ impl<'a> Session<'a> {
     }
 
     /// Saves the present mode of each scope that will be switched to IMPORT, so that it can be given back later.
-    async fn prepare_mode_switches(&mut self, round: &mut Round) -> Result<(), Error> {
+    async fn prepare_mode_switches(&mut self, round: &mut Round) -> Result<(), Failure> {
         if self.options.watch.is_none() {
             modes::widen(&self.api, &mut round.plan, &round.target).await?;
         } else {
@@ -358,7 +358,7 @@ impl<'a> Session<'a> {
 
     /// Switches the planned scopes to IMPORT. If a subject later leaves that mode, `import --watch` concludes that
     /// another writer has taken it over.
-    async fn switch_modes(&mut self, plan: &ImportPlan) -> Result<(), Error> {
+    async fn switch_modes(&mut self, plan: &ImportPlan) -> Result<(), Failure> {
         let switched = RefCell::new(Vec::new());
         let outcome = writer::switch_modes(&self.api, plan, |scope| switched.borrow_mut().push(scope.clone())).await;
 
@@ -371,7 +371,7 @@ impl<'a> Session<'a> {
         outcome
     }
 
-    async fn write_removals(&mut self, round: &mut Round) -> Result<(), Error> {
+    async fn write_removals(&mut self, round: &mut Round) -> Result<(), Failure> {
         if round.plan.removals.is_empty() {
             return Ok(());
         }
@@ -383,7 +383,7 @@ impl<'a> Session<'a> {
     /// Ends a round of an import with `--watch` or `--delete-missing`. It makes the removals that had to wait, and
     /// records the target's new state in the journal, so that the next round can tell the changes of another writer.
     /// It also prints what was not copied or deleted.
-    async fn end_round(&mut self, round: &mut Round) -> Result<(), Error> {
+    async fn end_round(&mut self, round: &mut Round) -> Result<(), Failure> {
         if round.plan.changes() > 0 {
             self.plan(round).await?;
             self.write_removals(round).await?;
@@ -417,7 +417,7 @@ impl<'a> Session<'a> {
         }
     }
 
-    fn write_id_table(&mut self, desired: &DesiredState, target: &Inventory) -> Result<(), Error> {
+    fn write_id_table(&mut self, desired: &DesiredState, target: &Inventory) -> Result<(), Failure> {
         let (Some(file), Some(uuids)) = (&self.source.id_table, &desired.uuids) else { return Ok(()) };
         let notes = file.write(uuids, &self.options.mapping, &desired.inventory, target)?;
         self.print_once(notes);

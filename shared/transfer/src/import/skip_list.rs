@@ -6,7 +6,7 @@ use registrar_model::NamePattern;
 use std::path::Path;
 
 pub(super) fn read(path: &Path) -> Result<Vec<NamePattern>, String> {
-    let text = files::read_list(path)?;
+    let text = files::read(path)?;
     if let Ok(names) = serde_json::from_str::<Vec<String>>(&text) {
         return names.iter().map(|name| Mapping::pattern(name).map_err(at(path))).collect();
     }

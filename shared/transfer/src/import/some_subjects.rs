@@ -15,7 +15,7 @@ use crate::soundness;
 use crate::version::VersionKey;
 use futures_util::future::LocalBoxFuture;
 use http::{Method, StatusCode};
-use registrar_client::{Call, Error, Transport};
+use registrar_client::{Call, Failure, Transport};
 use registrar_model::{NamePattern, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,7 +65,7 @@ pub struct NotCopied {
 /// the subject's name on the source.
 pub trait MarkStore {
     /// Reads the stored checksums of a subject's copies.
-    fn load<'a>(&'a self, subject: &'a Subject) -> LocalBoxFuture<'a, Result<CopyChecksums, Error>>;
+    fn load<'a>(&'a self, subject: &'a Subject) -> LocalBoxFuture<'a, Result<CopyChecksums, Failure>>;
 
     /// Durably replaces the `old` checksums of a subject's copies with the `new` ones.
     fn save<'a>(
@@ -73,7 +73,7 @@ pub trait MarkStore {
         subject: &'a Subject,
         old: &'a CopyChecksums,
         new: &'a CopyChecksums,
-    ) -> LocalBoxFuture<'a, Result<(), Error>>;
+    ) -> LocalBoxFuture<'a, Result<(), Failure>>;
 }
 
 /// Copies some subjects from a source registry to a target, for an exporter. A subject that gets versions is left in
@@ -109,11 +109,11 @@ impl SubjectCopy<'_> {
     /// stops only its own subject, and the new versions that refer to a schema which the target then lacks.
     ///
     /// It fails if changes are still left after a few rounds, because the target then does not keep what is written.
-    pub fn run<'a>(&'a self, subjects: &'a BTreeSet<Subject>) -> LocalBoxFuture<'a, Result<NotCopied, Error>> {
+    pub fn run<'a>(&'a self, subjects: &'a BTreeSet<Subject>) -> LocalBoxFuture<'a, Result<NotCopied, Failure>> {
         Box::pin(self.copy_in_rounds(subjects))
     }
 
-    async fn copy_in_rounds(&self, subjects: &BTreeSet<Subject>) -> Result<NotCopied, Error> {
+    async fn copy_in_rounds(&self, subjects: &BTreeSet<Subject>) -> Result<NotCopied, Failure> {
         self.target.require_given_ids()?;
 
         let (source, subjects) = self.read_source(subjects).await?;
@@ -171,7 +171,7 @@ impl SubjectCopy<'_> {
 
     /// Reads `subjects` and all subjects that they refer to from the source, and returns their inventory and names.
     /// Of their settings it keeps only the configuration, without `alias`, which would hide the versions on the target.
-    async fn read_source(&self, subjects: &BTreeSet<Subject>) -> Result<(Inventory, BTreeSet<Subject>), Error> {
+    async fn read_source(&self, subjects: &BTreeSet<Subject>) -> Result<(Inventory, BTreeSet<Subject>), Failure> {
         let mut source = Inventory::default();
         let mut read = BTreeSet::new();
         let mut next = subjects.clone();
@@ -194,7 +194,7 @@ impl SubjectCopy<'_> {
         Ok((Inventory { settings, ..source }, read))
     }
 
-    async fn read_target(&self, copied: &[CopiedSubject]) -> Result<Inventory, Error> {
+    async fn read_target(&self, copied: &[CopiedSubject]) -> Result<Inventory, Failure> {
         let read = async |subject| Ok((subject, one_subject::read_with_mode(self.target, subject).await?));
         let mut target = Inventory::default();
         for (subject, part) in self.target.workers.each("reading", copied.iter().map(|one| &one.target), read).await? {
@@ -213,7 +213,7 @@ impl SubjectCopy<'_> {
         copies: &[CopiedSubject],
         mapping: &Mapping,
         earlier_refusals: &[Finding],
-    ) -> Result<(ImportPlan, Journal), Error> {
+    ) -> Result<(ImportPlan, Journal), Failure> {
         let mut faults = [&soundness::check(source), earlier_refusals].concat();
         faults.extend(self.settle_texts(source, target).await?);
 
@@ -247,7 +247,7 @@ impl SubjectCopy<'_> {
 
     /// Puts each schema text that the target lacks into the form in which the target will store it, and returns the
     /// faults. Texts that the target has already are not parsed.
-    async fn settle_texts(&self, source: &mut Inventory, target: &Inventory) -> Result<Vec<Finding>, Error> {
+    async fn settle_texts(&self, source: &mut Inventory, target: &Inventory) -> Result<Vec<Finding>, Failure> {
         let differing = source
             .versions
             .iter()
@@ -274,7 +274,7 @@ impl SubjectCopy<'_> {
         copied: &mut [CopiedSubject],
         journal: &Journal,
         sides: [&Inventory; 2],
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         let save = async |one: &mut CopiedSubject| {
             let numbers = sides.iter().flat_map(|side| side.versions_of(&one.target)).map(|(key, _)| key.number);
             let marks = numbers.chain([CONFIG]).map(|number| (number, journal.checksums(&mark(&one.target, number))));

@@ -17,7 +17,7 @@ use crate::origins::folder::{self, FolderIds};
 use crate::origins::glue::{self, Uuids};
 use crate::origins::server::ReadOptions;
 use crate::origins::{bundle, product_limits, server, server_entries, topic_dump};
-use registrar_client::{AwsReader, Error, Workers};
+use registrar_client::{AwsReader, Failure, Workers};
 use registrar_model::Subject;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -73,7 +73,7 @@ impl Origin {
     }
 
     /// Reads a file with the records of a `_schemas` topic as the source. `-` is stdin.
-    pub fn topic_dump(path: &Path) -> Result<Self, Error> {
+    pub fn topic_dump(path: &Path) -> Result<Self, Failure> {
         Ok(Self(OriginKind::File(
             path.into(),
             topic_dump::read(&files::read_or_stdin(path)?).map_err(at(path))?.into(),
@@ -83,7 +83,7 @@ impl Origin {
 
     /// Reads a bundle, the single file that `export` writes, as the source of an import. With `public_key`, the path of
     /// a PEM file, the bundle must be signed by that key.
-    pub fn bundle(path: &Path, public_key: Option<&Path>) -> Result<Self, Error> {
+    pub fn bundle(path: &Path, public_key: Option<&Path>) -> Result<Self, Failure> {
         Ok(Self(OriginKind::File(
             path.into(),
             bundle::read(&files::read_or_stdin(path)?, public_key).map_err(at(path))?.into(),
@@ -92,7 +92,7 @@ impl Origin {
     }
 
     /// Reads the folder of an export as the source.
-    pub fn folder(path: &Path) -> Result<Self, Error> {
+    pub fn folder(path: &Path) -> Result<Self, Failure> {
         Ok(Self(OriginKind::File(path.into(), folder::read(path, FolderIds::Required)?.into(), SourceProduct::Person)))
     }
 
@@ -165,7 +165,7 @@ impl Source {
 
     /// Reads the versions and configurations of the source again, to tell whether it has changed during the import.
     /// Fails if the source is not a running registry.
-    pub(super) async fn read_outline(&self, options: &ImportOptions) -> Result<SourceOutline, Error> {
+    pub(super) async fn read_outline(&self, options: &ImportOptions) -> Result<SourceOutline, Failure> {
         let OriginKind::Server { api, extra_scopes, .. } = &self.origin.0 else {
             return Err("it is no running registry".into());
         };
@@ -183,7 +183,7 @@ impl Source {
         with_entries: bool,
         following: &mut WatchState,
         history: &mut SourceHistory,
-    ) -> Result<DesiredState, Error> {
+    ) -> Result<DesiredState, Failure> {
         let ImportOptions { mapping, complete, .. } = options;
         let RawSource { mut inventory, uuids, author } =
             self.read_raw(options, with_entries, following, history).await?;
@@ -214,7 +214,7 @@ impl Source {
     }
 
     /// Without `--complete`, drops the API keys, the policy and the authors. With it, fails if the source lacks them.
-    fn apply_complete_option(&self, inventory: &mut Inventory, complete: bool) -> Result<(), Error> {
+    fn apply_complete_option(&self, inventory: &mut Inventory, complete: bool) -> Result<(), Failure> {
         if !complete {
             drop_privileged(inventory);
         } else if !inventory.is_complete() {
@@ -232,7 +232,7 @@ impl Source {
         with_entries: bool,
         following: &mut WatchState,
         history: &mut SourceHistory,
-    ) -> Result<RawSource, Error> {
+    ) -> Result<RawSource, Failure> {
         match &mut self.origin.0 {
             OriginKind::Server { api, extra_scopes, says_karapace } => {
                 if options.follows() {
@@ -312,7 +312,7 @@ impl SchemaKeyOrder {
 fn select_and_rename(
     mut inventory: Inventory,
     ImportOptions { mapping, only, .. }: &ImportOptions,
-) -> Result<(Inventory, BTreeSet<Subject>), Error> {
+) -> Result<(Inventory, BTreeSet<Subject>), Failure> {
     let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
     inventory.unknown_members.retain(|scope, _| !mapping.skips(scope));
     inventory.leave_out_unknown_members();
@@ -331,7 +331,7 @@ async fn check_history(
     source: &Inventory,
     options: &ImportOptions,
     history: &mut SourceHistory,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     let mut next = history.clone();
     if let Some(why) = Box::pin(next.after_read(api, source)).await? {
         return Err(registrar_client::ErrorKind::Conflict.because(format!("{why}, so it was probably wiped or restored; nothing is deleted on the target; import the lost schemas into the source, or give them up with --delete-missing")));
@@ -350,7 +350,7 @@ async fn read_server(
     extra_scopes: &BTreeSet<Subject>,
     ImportOptions { mapping, complete, .. }: &ImportOptions,
     with_entries: bool,
-) -> Result<Inventory, Error> {
+) -> Result<Inventory, Failure> {
     let access = if *complete { server_entries::read_access(api).await? } else { Vec::new() };
     let skips = |subject: &Subject| mapping.skips(subject);
     let reading = ReadOptions { with_history: *complete, skips_catalog: !with_entries, ..ReadOptions::default() };

@@ -11,7 +11,7 @@ use crate::inventory::{IMPORT, Inventory, SettingKind, scope_of};
 use crate::origins::catalog::Catalog;
 use crate::version::VersionKey;
 use registrar_api::Changes;
-use registrar_client::{Error, Transport, calls};
+use registrar_client::{Failure, Transport, calls};
 use registrar_model::{ContextName, Subject};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -70,7 +70,7 @@ impl SourceHistory {
 
     /// Records the deletes in the source's change feed, or takes a first cursor. Call it before the source is read:
     /// whatever that read still shows was not deleted after all, or is back.
-    pub(super) async fn before_read(&mut self, api: &Api) -> Result<(), Error> {
+    pub(super) async fn before_read(&mut self, api: &Api) -> Result<(), Failure> {
         self.follow_feed(api).await?;
         if self.cursor.is_none() {
             let now = api.respond(&calls::changes(Some("now"))).await?;
@@ -84,7 +84,7 @@ impl SourceHistory {
 
     /// Updates the history with a new read of the source. Returns a reason if the source's ids show that it was wiped
     /// or restored. The caller must then discard the updated history.
-    pub(super) async fn after_read(&mut self, api: &Api, source: &Inventory) -> Result<Option<String>, Error> {
+    pub(super) async fn after_read(&mut self, api: &Api, source: &Inventory) -> Result<Option<String>, Failure> {
         let (shown, soft_deleted) = observe(source);
         self.ended.retain(|one| !shown.contains(one));
         self.lost.retain(|one| !shown.contains(one));
@@ -109,7 +109,7 @@ impl SourceHistory {
         self.lost.append(&mut self.observed);
     }
 
-    async fn follow_feed(&mut self, api: &Api) -> Result<(), Error> {
+    async fn follow_feed(&mut self, api: &Api) -> Result<(), Failure> {
         let Some(cursor) = &self.cursor else { return Ok(()) };
         let Some((changes, cursor)) = read_feed(api, cursor).await? else {
             self.cursor = None;
@@ -143,7 +143,7 @@ impl SourceHistory {
         api: &Api,
         source: &Inventory,
         current_parts: &BTreeSet<Observed>,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         let absent_parts: Vec<_> = self.observed.difference(current_parts).cloned().collect();
         if absent_parts.is_empty() && self.first_id.is_some() {
             return Ok(());
@@ -230,7 +230,7 @@ struct AbsenceJudge<'a> {
 impl AbsenceJudge<'_> {
     /// Returns whether there is evidence that the source has deleted or replaced `absent` on purpose, and has not
     /// lost or hidden it. `absent` is a version or setting that the source showed earlier.
-    async fn has_ended(&mut self, absent: &Observed, was_soft_deleted: bool) -> Result<bool, Error> {
+    async fn has_ended(&mut self, absent: &Observed, was_soft_deleted: bool) -> Result<bool, Failure> {
         let subject = Subject::parse(&absent.subject);
         match absent.part {
             Part::Version { number, .. } => {
@@ -242,7 +242,7 @@ impl AbsenceJudge<'_> {
         }
     }
 
-    async fn has_version_ended(&mut self, key: &VersionKey, was_soft_deleted: bool) -> Result<bool, Error> {
+    async fn has_version_ended(&mut self, key: &VersionKey, was_soft_deleted: bool) -> Result<bool, Failure> {
         let is_replaced = self.source.versions.contains_key(key);
         if is_replaced {
             let may_be_imported = self.no_id_is_reused && self.source.mode(&key.subject) == IMPORT;

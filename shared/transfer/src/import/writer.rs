@@ -12,14 +12,14 @@ use crate::order::waves;
 use crate::version::VersionKey;
 use registrar_client::calls::{self, Setting};
 use registrar_client::view::refuses_setting;
-use registrar_client::{Call, Error, Transport};
+use registrar_client::{Call, Failure, Transport};
 use registrar_model::Subject;
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// Permanently deletes the versions in the plan's `removals` from the target, referrers first.
-pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Error> {
+pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Failure> {
     let destination = Target { api, plan, read: target, is_switched: false };
     let remove = async |key: &VersionKey| {
         let id = Some(target.versions[key].id);
@@ -36,7 +36,7 @@ pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> 
 
 /// Removes from the target the associations that the source has removed or changed. Removing a STRONG one requires
 /// `cascadeLifecycle=true`, which does not delete the subject as long as that is in IMPORT mode.
-pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Error> {
+pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Failure> {
     let destination = Target { api, plan, read: target, is_switched: false };
     for (subject, one) in &plan.dissociations {
         destination.check_mode(subject).await?;
@@ -51,7 +51,7 @@ pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory)
 
 /// Returns whether the target can undelete versions, which only a registrar can. It tests that by reading the state of
 /// `key`, a version that the target has.
-pub(super) async fn can_undelete(api: &Api, key: &VersionKey) -> Result<bool, Error> {
+pub(super) async fn can_undelete(api: &Api, key: &VersionKey) -> Result<bool, Failure> {
     Ok(api.find_if_supported(calls::state(shown(&key.subject), key.number).flag("deleted", true)).await?.is_some())
 }
 
@@ -63,7 +63,7 @@ pub(super) struct RejectedWrites {
 
 /// Switches the plan's subjects and contexts to IMPORT mode on the target, and calls `on_success` for each. This must
 /// precede the plan's writes.
-pub(super) async fn switch_modes(api: &Api, plan: &ImportPlan, on_success: impl Fn(&Subject)) -> Result<(), Error> {
+pub(super) async fn switch_modes(api: &Api, plan: &ImportPlan, on_success: impl Fn(&Subject)) -> Result<(), Failure> {
     let switch = async |scope: &Subject| {
         modes::open(api, plan, scope).await?;
         on_success(scope);
@@ -80,7 +80,7 @@ pub(super) async fn write(
     plan: &ImportPlan,
     source: &Inventory,
     target: &Inventory,
-) -> Result<RejectedWrites, Error> {
+) -> Result<RejectedWrites, Failure> {
     let destination = Target { api, plan, read: target, is_switched: true };
 
     let versions = write_versions(destination, source).await?;
@@ -91,7 +91,7 @@ pub(super) async fn write(
 /// Writes the versions of the plan in waves, each after the versions that it refers to. Returns the refused ones.
 ///
 /// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15).
-async fn write_versions(destination: Target<'_>, source: &Inventory) -> Result<Vec<Finding>, Error> {
+async fn write_versions(destination: Target<'_>, source: &Inventory) -> Result<Vec<Finding>, Failure> {
     let Target { api, plan, .. } = destination;
     let early_deletes = early_soft_deletes(plan, source);
     let waves = waves(source);
@@ -126,7 +126,7 @@ async fn copy_version(
     source: &Inventory,
     key: &VersionKey,
     deletes_early: bool,
-) -> Result<Option<Finding>, Error> {
+) -> Result<Option<Finding>, Failure> {
     let Target { api, plan, .. } = destination;
     let id = Some(source.versions[key].id);
     if plan.writes.contains(key)
@@ -149,7 +149,7 @@ async fn copy_version(
 }
 
 /// Writes the settings of the plan, one kind after the other. Returns the refused ones.
-async fn write_settings(destination: Target<'_>, source: &Inventory) -> Result<Vec<Finding>, Error> {
+async fn write_settings(destination: Target<'_>, source: &Inventory) -> Result<Vec<Finding>, Failure> {
     let Target { api, plan, .. } = destination;
     let settings_by_kind =
         plan.settings.chunk_by(|left, right| left.0 == right.0).map(|keys| keys.iter().collect()).collect();
@@ -164,7 +164,7 @@ async fn write_settings(destination: Target<'_>, source: &Inventory) -> Result<V
 
 /// Gives a version the state that it has on the source. A target without states responds with 404, which is ignored
 /// here, because the comparison at the end names the difference.
-async fn write_state(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<(), Error> {
+async fn write_state(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<(), Failure> {
     let version = &source.versions[key];
     let state = version.state.name();
     let since = history(source, key).and_then(|history| history.get("since"));
@@ -186,7 +186,7 @@ fn restore(part: &str, key: &VersionKey, history: Option<&Value>, value: &Value)
     )
 }
 
-async fn write_deletion(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<(), Error> {
+async fn write_deletion(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<(), Failure> {
     let id = Some(source.versions[key].id);
     destination.check_mode(&key.subject).await?;
     destination.check_version(key, &[id]).await?;
@@ -205,7 +205,11 @@ fn filter_waves<'a>(
 }
 
 /// Writes one version to the target, with the source's id and number. Returns the reason if its text is refused.
-async fn write_version(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<Option<String>, Error> {
+async fn write_version(
+    destination: Target<'_>,
+    source: &Inventory,
+    key: &VersionKey,
+) -> Result<Option<String>, Failure> {
     let version = &source.versions[key];
     let api = destination.api;
     let replaced = destination.read.versions.get(key).map(|found| found.id);
@@ -241,7 +245,7 @@ async fn write_setting(
     destination: Target<'_>,
     (kind, scope): &SettingKey,
     source: &Inventory,
-) -> Result<Option<String>, Error> {
+) -> Result<Option<String>, Failure> {
     let api = destination.api;
     match (kind, source.setting(*kind, scope)) {
         (_, None) => {
@@ -276,7 +280,7 @@ async fn associate(
     subject: &Subject,
     associations: &[Value],
     source: &Inventory,
-) -> Result<Option<String>, Error> {
+) -> Result<Option<String>, Failure> {
     let mut reasons = Vec::new();
     for one in associations {
         let mut body: Value = ["resourceId", "resourceName", "resourceNamespace", "resourceType"]

@@ -4,7 +4,7 @@ use crate::api::Api;
 use crate::version::VersionKey;
 use http::Method;
 use registrar_client::view::is_unsupported;
-use registrar_client::{Call, Error, Transport, calls, next_query};
+use registrar_client::{Call, Failure, Transport, calls, next_query};
 use registrar_model::Subject;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +27,7 @@ pub(crate) struct Catalog {
 
 impl Catalog {
     /// Reads all pages of `GET /x/inventory`. Returns `None` if the registry lacks that route.
-    pub(crate) async fn read(api: &Api, with_history: bool) -> Result<Option<Self>, Error> {
+    pub(crate) async fn read(api: &Api, with_history: bool) -> Result<Option<Self>, Failure> {
         let mut call = calls::inventory().flag("history", with_history);
         let mut catalog = None;
         loop {

@@ -2,7 +2,7 @@
 
 use crate::inventory::{Inventory, LEVEL, SettingKind};
 use crate::version::{Content, StoredState, StoredVersion, VersionKey};
-use registrar_client::{AwsReader, Error, Workers};
+use registrar_client::{AwsReader, Failure, Workers};
 use registrar_model::Subject;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -17,7 +17,7 @@ pub(crate) async fn read(
     registry: &str,
     suffix: &str,
     workers: Workers,
-) -> Result<(Inventory, Uuids), Error> {
+) -> Result<(Inventory, Uuids), Failure> {
     let schemas = list(glue, "AWSGlue.ListSchemas", json!({ "RegistryId": { "RegistryName": registry } })).await?;
     let read = async |entry: Value| read_schema(glue, registry, member(&entry, "SchemaName")?, suffix).await;
     let mut inventory = Inventory::default();
@@ -34,7 +34,12 @@ pub(crate) async fn read(
 
 /// Reads one schema of Glue as a subject, with its compatibility level and its available versions. Returns that subject
 /// as an inventory in which every id is still 0, and Glue's UUID of each version.
-async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str) -> Result<(Inventory, Uuids), Error> {
+async fn read_schema(
+    glue: &AwsReader,
+    registry: &str,
+    name: &str,
+    suffix: &str,
+) -> Result<(Inventory, Uuids), Failure> {
     let request = json!({ "SchemaId": { "RegistryName": registry, "SchemaName": name } });
     let schema = glue.call("AWSGlue.GetSchema", &request).await?;
     let subject = Subject::parse(&format!("{name}{suffix}"));
@@ -87,7 +92,7 @@ async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str)
     Ok((inventory, uuids))
 }
 
-async fn list(glue: &AwsReader, target: &str, mut request: Value) -> Result<Vec<Value>, Error> {
+async fn list(glue: &AwsReader, target: &str, mut request: Value) -> Result<Vec<Value>, Failure> {
     let mut entries = Vec::new();
     request["MaxResults"] = json!(100);
     loop {

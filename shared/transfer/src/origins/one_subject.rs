@@ -4,7 +4,7 @@ use super::schema_list::SchemaList;
 use super::server::read_subject;
 use crate::api::Api;
 use crate::inventory::{Inventory, SettingKind, shown};
-use registrar_client::{Error, Transport, calls, view};
+use registrar_client::{Failure, Transport, calls, view};
 use registrar_model::Subject;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -16,7 +16,11 @@ const LARGEST_PAGE: usize = 256;
 
 /// Reads the versions, configuration and mode of each of `subjects` from the registry, and replaces what `inventory`
 /// has of them. If any read fails, `inventory` stays unchanged.
-pub(crate) async fn read_into(api: &Api, subjects: &BTreeSet<Subject>, inventory: &mut Inventory) -> Result<(), Error> {
+pub(crate) async fn read_into(
+    api: &Api,
+    subjects: &BTreeSet<Subject>,
+    inventory: &mut Inventory,
+) -> Result<(), Failure> {
     let one = async |subject| Ok((subject, read(api, subject).await?));
     for (subject, part) in api.workers.each("reading", subjects, one).await? {
         replace(inventory, subject, part);
@@ -42,7 +46,7 @@ pub(crate) fn replace(inventory: &mut Inventory, subject: &Subject, part: Invent
 }
 
 /// Reads the versions, configuration and mode of a subject.
-pub(crate) async fn read(api: &Api, subject: &Subject) -> Result<Inventory, Error> {
+pub(crate) async fn read(api: &Api, subject: &Subject) -> Result<Inventory, Failure> {
     let listed = listed(api, subject).await?;
     let part = Box::pin(read_subject(api, subject, &listed)).await?;
     if !part.is_alias(subject) {
@@ -55,7 +59,7 @@ pub(crate) async fn read(api: &Api, subject: &Subject) -> Result<Inventory, Erro
 
 /// Reads the versions, configuration and mode of a subject. If it has versions and no mode of its own, the mode that it
 /// inherits is recorded as its own.
-pub(crate) async fn read_with_mode(api: &Api, subject: &Subject) -> Result<Inventory, Error> {
+pub(crate) async fn read_with_mode(api: &Api, subject: &Subject) -> Result<Inventory, Failure> {
     let mut part = read(api, subject).await?;
     if part.has_versions(subject)
         && part.own_mode(subject).is_none()
@@ -68,7 +72,7 @@ pub(crate) async fn read_with_mode(api: &Api, subject: &Subject) -> Result<Inven
 
 /// Returns the versions of a subject that `GET /schemas` lists. The list only saves requests for single versions, so an
 /// error response ends it and is no failure.
-async fn listed(api: &Api, subject: &Subject) -> Result<SchemaList, Error> {
+async fn listed(api: &Api, subject: &Subject) -> Result<SchemaList, Failure> {
     let mut listed = SchemaList::default();
     let mut limit = FIRST_PAGE;
     loop {

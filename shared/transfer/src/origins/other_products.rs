@@ -4,7 +4,7 @@ use super::server::{ReadOptions, read_without};
 use crate::api::{Api, by_id};
 use crate::inventory::{Inventory, SettingKind};
 use crate::version::{Content, VersionKey};
-use registrar_client::{Error, calls};
+use registrar_client::{Failure, calls};
 use registrar_model::{ContextName, Subject};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,7 +24,7 @@ pub(super) struct ContextsByPath {
 impl ContextsByPath {
     /// Finds the contexts whose subjects the registry lists only at `/contexts/NAME/subjects`. It asks each context of
     /// the inventory that has no subject in `listed`.
-    pub(super) async fn find(api: &Api, listed: &BTreeSet<Subject>, inventory: &Inventory) -> Result<Self, Error> {
+    pub(super) async fn find(api: &Api, listed: &BTreeSet<Subject>, inventory: &Inventory) -> Result<Self, Failure> {
         let mut found = Self::default();
         for (scope, _) in inventory.settings_of(SettingKind::Context) {
             let context = scope.context();
@@ -50,7 +50,7 @@ impl ContextsByPath {
         api: &Api,
         skips: &dyn Fn(&Subject) -> bool,
         inventory: &mut Inventory,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         for context in &self.contexts {
             let inner = api.within(context);
             let moved = |subject: &Subject| Subject::new(context.clone(), subject.name());
@@ -79,7 +79,7 @@ impl ContextsByPath {
 ///
 /// The two can differ in other products. A registry may add the property `confluent:version` to each version that it
 /// shows, or give one id to texts that differ in `doc`. Only these two differences are corrected.
-pub(super) async fn take_contents_of_ids(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
+pub(super) async fn take_contents_of_ids(api: &Api, inventory: &mut Inventory) -> Result<(), Failure> {
     let doubtful_ids = ids_with_doubtful_content(inventory);
     let read = async |(context, id): (ContextName, u32)| {
         let response = api.find(by_id(&context, id, false).whole()).await?;

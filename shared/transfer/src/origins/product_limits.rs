@@ -3,7 +3,7 @@
 use crate::api::Api;
 use crate::inventory::{Caveat, Inventory};
 use http::Method;
-use registrar_client::{Call, Error, Transport};
+use registrar_client::{Call, Failure, Transport};
 use registrar_model::ContextName;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -13,7 +13,7 @@ const NAMED_IDS: usize = 20;
 
 /// Adds caveats about what a copy of Apicurio or Karapace lacks, and records whether the source is Karapace. Fails if
 /// Karapace has not finished starting.
-pub(super) async fn note_limits(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
+pub(super) async fn note_limits(api: &Api, inventory: &mut Inventory) -> Result<(), Failure> {
     if api.is_apicurio() {
         inventory.add_caveat(Caveat {
             summary: "only Apicurio's default group is copied",
@@ -28,7 +28,7 @@ pub(super) async fn note_limits(api: &Api, inventory: &mut Inventory) -> Result<
 
 /// Returns whether `/_health` shows the registry to be Karapace. A gateway may hide that route, so `false` proves
 /// nothing, and the schema texts must then tell.
-async fn is_karapace(api: &Api, inventory: &mut Inventory) -> Result<bool, Error> {
+async fn is_karapace(api: &Api, inventory: &mut Inventory) -> Result<bool, Failure> {
     let response = match api.respond(&Call::<()>::new(Method::GET, "/_health", None)).await {
         Ok(response) => response,
         Err(failure) => {

@@ -3,7 +3,7 @@
 use crate::api::Api;
 use crate::inventory::{Inventory, shown};
 use crate::version::{NamedVersion, StoredVersion, VersionKey};
-use registrar_client::{Error, Whole, calls};
+use registrar_client::{Failure, Whole, calls};
 use registrar_model::Subject;
 use serde::Deserialize;
 use serde_json::Value;
@@ -37,7 +37,7 @@ pub(super) struct SchemaList {
 
 impl SchemaList {
     /// Reads all versions that `GET /schemas` lists for one subject.
-    pub(super) async fn of_subject(api: &Api, subject: &Subject, with_deleted: bool) -> Result<Self, Error> {
+    pub(super) async fn of_subject(api: &Api, subject: &Subject, with_deleted: bool) -> Result<Self, Failure> {
         let mut list = Self::default();
         let call = calls::schemas().flag("deleted", with_deleted).with("subjectPrefix", shown(subject));
         api.each_schema(call, |entry| list.add_if_of(subject, entry)).await?;
@@ -71,7 +71,7 @@ impl SchemaList {
         &self,
         api: &Api,
         subject: &Subject,
-    ) -> Result<BTreeMap<VersionKey, StoredVersion>, Error> {
+    ) -> Result<BTreeMap<VersionKey, StoredVersion>, Failure> {
         let mut versions = self.versions_of(subject);
         if self.without_delete_marks.contains(subject) {
             let live = Self::of_subject(api, subject, false).await?.inventory;

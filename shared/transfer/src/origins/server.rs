@@ -11,7 +11,7 @@ use crate::api::{Api, all_versions, by_id, live_versions};
 use crate::entries::{EntryKey, members};
 use crate::inventory::{Inventory, SettingKey, SettingKind, scope_of, shown};
 use crate::version::{StoredVersion, VersionKey};
-use registrar_client::{Error, calls};
+use registrar_client::{Failure, calls};
 use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,7 +41,7 @@ pub(crate) struct ReadOptions<'a> {
 
 /// Reads all versions and settings of a registry. Other products do not list the subjects that have only settings, so
 /// `extra_scopes` can name further subjects and contexts to read.
-pub(crate) async fn read(api: &Api, extra_scopes: &BTreeSet<Subject>) -> Result<Inventory, Error> {
+pub(crate) async fn read(api: &Api, extra_scopes: &BTreeSet<Subject>) -> Result<Inventory, Failure> {
     Box::pin(read_without(api, extra_scopes, &|_| false, ReadOptions::default())).await
 }
 
@@ -55,7 +55,7 @@ pub(crate) async fn read_without(
     extra_scopes: &BTreeSet<Subject>,
     skips: &dyn Fn(&Subject) -> bool,
     options: ReadOptions<'_>,
-) -> Result<Inventory, Error> {
+) -> Result<Inventory, Failure> {
     let mut inventory = Inventory::default();
     let lists = RegistryLists::read(api, options, &mut inventory).await?;
 
@@ -113,7 +113,7 @@ struct RegistryLists {
 impl RegistryLists {
     /// Reads the registry's lists of subjects, schemas and contexts, and a registrar's `GET /x/inventory`. It adds the
     /// contexts, the highest listed ids, and notes for the user to `inventory`.
-    async fn read(api: &Api, options: ReadOptions<'_>, inventory: &mut Inventory) -> Result<Self, Error> {
+    async fn read(api: &Api, options: ReadOptions<'_>, inventory: &mut Inventory) -> Result<Self, Failure> {
         let names = api.list(calls::subjects().flag("deleted", true)).await?;
         let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
         let subjects: BTreeSet<_> = names.iter().map(|name| Subject::parse(name)).collect();
@@ -175,7 +175,7 @@ async fn read_scopes(
     facts: &ListedFacts<'_>,
     tolerates_damage: bool,
     inventory: &mut Inventory,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     let read = async |scope| match read_scope(api, scope, facts).await {
         Err(error) if tolerates_damage && is_damage(&error) => Ok(Err((scope.clone(), error.to_string()))),
         result => result.map(Ok),
@@ -192,7 +192,11 @@ async fn read_scopes(
 }
 
 /// Drops the settings that a registry shows as a scope's own, although the scope only inherits them.
-async fn drop_inherited_settings(api: &Api, by_path: &ContextsByPath, inventory: &mut Inventory) -> Result<(), Error> {
+async fn drop_inherited_settings(
+    api: &Api,
+    by_path: &ContextsByPath,
+    inventory: &mut Inventory,
+) -> Result<(), Failure> {
     server_settings::drop_inherited_modes(inventory);
     if api.is_apicurio() {
         server_settings::drop_inherited_none(inventory);
@@ -205,14 +209,14 @@ async fn drop_inherited_settings(api: &Api, by_path: &ContextsByPath, inventory:
 
 /// Returns whether an error suggests that a subject's stored data is damaged: a 500, which a registrar returns if the
 /// stored items of a subject contradict each other, or responses that are inconsistent.
-pub(crate) fn is_damage(error: &Error) -> bool {
+pub(crate) fn is_damage(error: &Failure) -> bool {
     use registrar_client::ErrorKind::{Inconsistent, Refused};
     matches!(error.kind, Inconsistent | Refused { status: http::StatusCode::INTERNAL_SERVER_ERROR, .. })
 }
 
 /// Reads `GET /x/inventory`, if the registry has it. Without `with_history`, a failure is only noted: a gateway may
 /// refuse a path that it does not know, and the role of a server may lack the permission to scan its table.
-async fn read_catalog(api: &Api, with_history: bool, inventory: &mut Inventory) -> Result<Option<Catalog>, Error> {
+async fn read_catalog(api: &Api, with_history: bool, inventory: &mut Inventory) -> Result<Option<Catalog>, Failure> {
     if api.is_apicurio() {
         return Ok(None);
     }
@@ -230,7 +234,7 @@ async fn listed_schemas(
     api: &Api,
     with_aliases: bool,
     share_texts_with: Option<&Inventory>,
-) -> Result<(SchemaList, BTreeSet<Subject>), Error> {
+) -> Result<(SchemaList, BTreeSet<Subject>), Failure> {
     let mut listed = SchemaList::default();
     let mut aliases = BTreeSet::new();
     let call = calls::schemas().flag("deleted", true).flag("aliases", with_aliases).with("subjectPrefix", ":*:");
@@ -251,7 +255,7 @@ async fn listed_schemas(
 }
 
 /// Adds the record of each context but the default one to the inventory. Returns whether the registry knows contexts.
-async fn read_contexts(api: &Api, inventory: &mut Inventory) -> Result<bool, Error> {
+async fn read_contexts(api: &Api, inventory: &mut Inventory) -> Result<bool, Failure> {
     let Some(names) = api.list(calls::contexts()).await? else { return Ok(false) };
     let contexts = names.iter().filter_map(|name| ContextName::parse_lenient(name));
     for context in contexts.filter(|context| !context.is_default()) {
@@ -260,7 +264,7 @@ async fn read_contexts(api: &Api, inventory: &mut Inventory) -> Result<bool, Err
     Ok(true)
 }
 
-async fn read_context_record(api: &Api, context: &ContextName, inventory: &mut Inventory) -> Result<(), Error> {
+async fn read_context_record(api: &Api, context: &ContextName, inventory: &mut Inventory) -> Result<(), Failure> {
     let found = api.find_if_supported(calls::context(context.as_str()).read_as::<Value>()).await?.unwrap_or_default();
     let record = found.get("description").map_or(json!({}), |text| json!({ "description": text }));
     Ok(inventory.set(SettingKind::Context, scope_of(context), record)?)
@@ -271,7 +275,7 @@ pub(crate) async fn read_some_contexts(
     api: &Api,
     contexts: &BTreeSet<ContextName>,
     inventory: &mut Inventory,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     let names = api.list(calls::contexts()).await?.unwrap_or_default();
     for context in contexts.iter().filter(|context| !context.is_default()) {
         if names.iter().any(|name| name == context.as_str()) {
@@ -312,7 +316,7 @@ impl ScopeContents {
 }
 
 /// Reads the versions and settings of one subject. `listed` has what `GET /schemas` has shown of it.
-pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &SchemaList) -> Result<Inventory, Error> {
+pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &SchemaList) -> Result<Inventory, Failure> {
     let known =
         ListedFacts { subjects: &BTreeSet::new(), listed, has_guids: listed.inventory.has_guids(), catalog: None };
     let ScopeContents { settings, versions, unknown_members, .. } = read_scope(api, subject, &known).await?;
@@ -324,7 +328,7 @@ pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &SchemaLi
     })
 }
 
-async fn read_scope(api: &Api, scope: &Subject, known: &ListedFacts<'_>) -> Result<ScopeContents, Error> {
+async fn read_scope(api: &Api, scope: &Subject, known: &ListedFacts<'_>) -> Result<ScopeContents, Failure> {
     let mut part = Inventory::default();
     let may_have_settings = scope.is_context() || known.catalog.is_none_or(|all| all.configured.contains(scope));
     if may_have_settings && !scope.context().is_global() && *scope != Subject::parse("") {
@@ -344,7 +348,7 @@ async fn read_versions_of_scope(
     scope: &Subject,
     facts: &ListedFacts<'_>,
     inventory: &mut Inventory,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     let is_in_subject_list = facts.subjects.contains(scope);
     inventory.versions = facts.listed.versions_of(scope);
 
@@ -377,7 +381,7 @@ async fn read_versions_of_scope(
 
 /// Fails unless a version that `GET /schemas` has listed for `scope` has a guid. An alias or an empty name hides the
 /// subject's versions from other requests, and a list without guids does not mark the soft-deleted ones.
-fn check_hidden_versions_are_listed(api: &Api, scope: &Subject, inventory: &Inventory) -> Result<(), Error> {
+fn check_hidden_versions_are_listed(api: &Api, scope: &Subject, inventory: &Inventory) -> Result<(), Failure> {
     // A list without guids is of a registry that does not mark soft-deleted versions in it.
     if inventory.versions.values().all(|version| version.guid.is_none()) {
         return Err(api.inconsistency(&format!(
@@ -403,7 +407,7 @@ fn report_subject_without_versions(
     scope: &Subject,
     facts: &ListedFacts<'_>,
     inventory: &mut Inventory,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted
     // subject.
     if facts.has_guids || facts.listed.inventory.has_versions(scope) || api.is_apicurio() {
@@ -414,7 +418,7 @@ fn report_subject_without_versions(
     Ok(())
 }
 
-async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionKey, StoredVersion>, Error> {
+async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionKey, StoredVersion>, Failure> {
     // In the other order, a version that is registered between the calls would seem soft-deleted.
     let all = api.numbers(all_versions(subject)).await?;
     let live = if all.is_empty() { BTreeSet::new() } else { api.numbers(live_versions(subject)).await? };
@@ -434,7 +438,7 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionK
 pub(super) const KEPT: [&str; 6] =
     ["resourceId", "resourceName", "resourceNamespace", "resourceType", "associationType", "lifecycle"];
 
-async fn read_associations(api: &Api, inventory: &mut Inventory, with_history: bool) -> Result<(), Error> {
+async fn read_associations(api: &Api, inventory: &mut Inventory, with_history: bool) -> Result<(), Failure> {
     let entries = api.list(calls::associations().read_as::<Vec<Value>>()).await?.unwrap_or_default();
     add_associations(api, entries, inventory, with_history)
 }
@@ -444,7 +448,7 @@ pub(crate) fn add_associations(
     entries: Vec<Value>,
     inventory: &mut Inventory,
     with_history: bool,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     let mut by_subject: BTreeMap<Subject, Vec<Value>> = BTreeMap::new();
     for entry in entries {
         let subject = entry["subject"].as_str().ok_or_else(|| api.fault("an association has no subject"))?;
@@ -467,7 +471,7 @@ pub(crate) fn add_associations(
     Ok(())
 }
 
-async fn read_highest_ids(api: &Api, by_path: &ContextsByPath, inventory: &mut Inventory) -> Result<(), Error> {
+async fn read_highest_ids(api: &Api, by_path: &ContextsByPath, inventory: &mut Inventory) -> Result<(), Failure> {
     let contexts = inventory.settings_of(SettingKind::Context).map(|(scope, _)| scope.context());
     let empty: Vec<_> = contexts
         .filter(|one| !one.is_default() && !inventory.highest_ids.contains_key(one) && !by_path.contexts.contains(one))

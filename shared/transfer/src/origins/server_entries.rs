@@ -6,7 +6,7 @@ use crate::entries::{EntryKey, EntryKind, HISTORY, members, text};
 use crate::inventory::{Inventory, SettingKind, shown};
 use http::Method;
 use registrar_client::calls::{self, access, drafts, key_registry, rules};
-use registrar_client::{Call, Error, Transport};
+use registrar_client::{Call, Failure, Transport};
 use registrar_model::{DekAlgorithm, Subject};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -25,7 +25,7 @@ pub(crate) async fn read_source(
     inventory: &mut Inventory,
     skips: &dyn Fn(&Subject) -> bool,
     complete: bool,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     if complete {
         require_all_visible(api, inventory)?;
     }
@@ -72,7 +72,7 @@ pub(crate) async fn read_source(
 
 /// Warns if the source runs with `REGISTRAR_INHERIT_CONFIG=true` and has several configurations. The same
 /// configurations protect less on a server that lacks this setting.
-async fn note_inheritance(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
+async fn note_inheritance(api: &Api, inventory: &mut Inventory) -> Result<(), Failure> {
     if inventory.catalog.is_some()
         && inventory.settings_of(SettingKind::Config).nth(1).is_some()
         && api.find_if_supported(calls::deployment()).await?.is_some_and(|server| server.inherits_config == Some(true))
@@ -89,7 +89,7 @@ pub(crate) async fn read_target(
     target: &mut Inventory,
     source: &Inventory,
     complete: bool,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     if complete {
         require_all_visible(api, target)?;
     }
@@ -109,7 +109,7 @@ pub(crate) async fn read_target(
     Ok(())
 }
 
-fn require_all_visible(api: &Api, inventory: &Inventory) -> Result<(), Error> {
+fn require_all_visible(api: &Api, inventory: &Inventory) -> Result<(), Failure> {
     let Some(catalog) = inventory.catalog.as_ref().filter(|all| all.hidden_subjects + all.hidden_deks > 0) else {
         return Ok(());
     };
@@ -118,7 +118,7 @@ catalog.hidden_subjects, catalog.hidden_deks)))
 }
 
 /// Reads the API keys and the access policy. Call it before other reads, since it fails for all but administrators.
-pub(crate) async fn read_access(api: &Api) -> Result<Entries, Error> {
+pub(crate) async fn read_access(api: &Api) -> Result<Entries, Failure> {
     let hint = "--complete needs an authenticated administrator, and access that is neither anonymous nor report-only";
     let keys = api.call(calls::export_keys()).await;
     let keys =
@@ -155,7 +155,7 @@ pub(crate) async fn read_key_registry(
     inventory: &mut Inventory,
     skips: &dyn Fn(&Subject) -> bool,
     with_history: bool,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     let kek_names = api.list(calls::keks().flag("deleted", true)).await?.unwrap_or_default();
     let read_kek_and_subjects = async |name: &String| {
         let response: Value = api.call(key_registry::kek(name).flag("deleted", true).read_as()).await?;
@@ -185,7 +185,7 @@ pub(crate) async fn read_key_registry(
     Ok(())
 }
 
-async fn read_deks(api: &Api, kek: &str, subject: &str, with_history: bool) -> Result<Entries, Error> {
+async fn read_deks(api: &Api, kek: &str, subject: &str, with_history: bool) -> Result<Entries, Failure> {
     const KEPT: [&str; 4] = ["kekName", "version", "algorithm", "encryptedKeyMaterial"];
     let mut entries = Vec::new();
     let scope = Subject::parse(subject);
@@ -204,7 +204,7 @@ async fn read_deks(api: &Api, kek: &str, subject: &str, with_history: bool) -> R
 }
 
 /// Adds the content rules to the inventory. Returns whether the registry supports content rules.
-async fn read_rules(api: &Api, inventory: &mut Inventory) -> Result<bool, Error> {
+async fn read_rules(api: &Api, inventory: &mut Inventory) -> Result<bool, Failure> {
     let call = rules::list().read_as::<Value>();
     let Some(Value::Array(rules)) = api.find_if_supported(call).await? else { return Ok(false) };
     let named = |rule: Value| sorted(EntryKey::of_registry(EntryKind::Rule, text(&rule["name"])), rule);
@@ -217,7 +217,7 @@ async fn read_drafts(
     inventory: &mut Inventory,
     subjects: &BTreeSet<Subject>,
     with_history: bool,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     const KEPT: [&str; 6] = ["draft", "schemaType", "references", "metadata", "ruleSet", "schema"];
     let read = async |subject: &Subject| {
         let call = drafts::list(shown(subject));
@@ -278,7 +278,7 @@ pub(crate) fn recount_uncopied_times(inventory: &mut Inventory) {
 
 /// Records in the inventory what the source has and a copy will lack, so that the user is told: exporters, audit events
 /// and hidden subjects. Unless the copy is `complete`, it also lacks authors, API keys and the policy.
-async fn count_uncopied_data(api: &Api, inventory: &mut Inventory, complete: bool) -> Result<(), Error> {
+async fn count_uncopied_data(api: &Api, inventory: &mut Inventory, complete: bool) -> Result<(), Failure> {
     let exporters = api.find_if_supported(Call::<Value>::new(Method::GET, "/exporters", None)).await;
     match exporters {
         Ok(list) => inventory.leave_out("exporters", list.as_ref().and_then(Value::as_array).map_or(0, Vec::len)),

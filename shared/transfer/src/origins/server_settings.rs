@@ -3,7 +3,7 @@
 use crate::api::Api;
 use crate::config;
 use crate::inventory::{Inventory, LEVEL, SettingKind, scope_of};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_client::calls::{self, Setting};
 use registrar_client::view;
 use registrar_model::{ContextName, Subject};
@@ -15,7 +15,7 @@ fn defaults() -> [(SettingKind, Value); 2] {
 }
 
 /// Reads the configuration and mode that are set on a subject or context itself, and adds them to `part`.
-pub(super) async fn read_own(api: &Api, scope: &Subject, part: &mut Inventory) -> Result<(), Error> {
+pub(super) async fn read_own(api: &Api, scope: &Subject, part: &mut Inventory) -> Result<(), Failure> {
     for kind in [SettingKind::Config, SettingKind::Mode] {
         if let Some(FetchedSetting { value, unknown_members }) = setting(api, kind, scope, false).await? {
             part.set(kind, scope.clone(), value).map_err(|why| api.inconsistency(&why))?;
@@ -42,7 +42,7 @@ async fn setting(
     kind: SettingKind,
     scope: &Subject,
     in_force: bool,
-) -> Result<Option<FetchedSetting>, Error> {
+) -> Result<Option<FetchedSetting>, Failure> {
     let call = |setting| if in_force { view::in_force(setting, scope) } else { calls::setting(setting, scope) };
     if kind == SettingKind::Mode {
         let mode = api.find_if_supported(call(Setting::Mode)).await?.and_then(|response| response.get("mode").cloned());
@@ -55,7 +55,7 @@ async fn setting(
 
 /// Adds the configuration and mode of the top level and of `:.__GLOBAL:` to the inventory. Both show a default if
 /// nothing is set, so a value counts as set only if it changes what is in force.
-pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> Result<(), Error> {
+pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> Result<(), Failure> {
     let top = Subject::parse("");
     let global = scope_of(&ContextName::global());
     for (kind, default) in defaults() {
@@ -94,7 +94,7 @@ pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts:
 }
 
 /// Reads the configuration or mode of `:.__GLOBAL:`, which contexts inherit.
-async fn read_global(api: &Api, kind: SettingKind, inventory: &Inventory) -> Result<Option<FetchedSetting>, Error> {
+async fn read_global(api: &Api, kind: SettingKind, inventory: &Inventory) -> Result<Option<FetchedSetting>, Failure> {
     let global = scope_of(&ContextName::global());
     let own = setting(api, kind, &global, false).await?;
     let has_other_contexts = inventory.settings_of(SettingKind::Context).next().is_some();
@@ -110,7 +110,7 @@ async fn read_global(api: &Api, kind: SettingKind, inventory: &Inventory) -> Res
 
 /// Removes from the inventory the defaults that some products show for a context without settings. Such a default stays
 /// only if it is in force although `:.__GLOBAL:` has another value.
-pub(super) async fn drop_context_defaults(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
+pub(super) async fn drop_context_defaults(api: &Api, inventory: &mut Inventory) -> Result<(), Failure> {
     let global = scope_of(&ContextName::global());
     let contexts: Vec<_> = inventory.settings_of(SettingKind::Context).map(|(scope, _)| scope.clone()).collect();
 
@@ -131,7 +131,7 @@ pub(super) async fn drop_context_defaults(api: &Api, inventory: &mut Inventory) 
 
 /// Removes a subject's level NONE from the inventory if another level is in force. Apicurio shows NONE for a subject
 /// without a level, and a copy of that would switch the checks off.
-pub(super) async fn drop_unset_level(api: &Api, subject: &Subject, part: &mut Inventory) -> Result<(), Error> {
+pub(super) async fn drop_unset_level(api: &Api, subject: &Subject, part: &mut Inventory) -> Result<(), Failure> {
     let kind = SettingKind::Config;
     if part.has_guids() || part.setting(kind, subject) != Some(&json!({ LEVEL: "NONE" })) {
         return Ok(());

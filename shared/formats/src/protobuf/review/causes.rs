@@ -3,10 +3,10 @@
 
 use super::renamed_types::{RenamedType, find_renamed_types};
 use crate::Difference;
-use crate::declared_type::{Cardinality, TypeCategory};
+use crate::declared_type::TypeCategory;
 use crate::difference::AnyDifferenceKind;
 use crate::direction::Direction;
-use crate::outline::{Declaration, Outline, TypeOutline};
+use crate::outline::{Cardinality, Declaration, Outline, TypeOutline};
 use crate::protobuf::comparing::difference_kind::ProtobufDifferenceKind as Kind;
 use crate::protobuf::outline;
 use crate::protobuf::pool_caches::OutlineCache;
@@ -307,7 +307,7 @@ impl Pair<'_> {
 
         // A required field gets no new number: that would lose the old values, and it would still be required.
         let has_same_type = new.has_type_of(old, |_, _| false);
-        let (reader_label, writer_label) = self.direction.arrange(new.cardinality(), old.cardinality());
+        let (reader_label, writer_label) = self.direction.arrange(new.cardinality, old.cardinality);
         if has_same_type && writer_label == Cardinality::Required {
             return Some(self.type_change(number, ""));
         }

@@ -291,7 +291,7 @@ fn old_type(field: Option<&Declaration>) -> String {
 /// way in which a field loses data, so everything that could cause another must be part of the id.
 fn spell(field: Option<&Declaration>, name_of: impl Fn(&str) -> String) -> String {
     let Some(field) = field else { return String::new() };
-    let mut words = vec![field.cardinality().to_string()];
+    let mut words = vec![field.cardinality.to_string()];
     words.extend(field.type_names().map(name_of));
     words.extend(field.idempotency_option().map(str::to_owned));
     if let Some(default) = field.attributes.get("default") {

@@ -44,7 +44,7 @@ fn is_name_of(written: &str, full_name: &str) -> bool {
 }
 
 fn have_same_shape(new: &Declaration, old: &Declaration, is_renamed: impl Fn(&str, &str) -> bool) -> bool {
-    new.cardinality() == old.cardinality()
+    new.cardinality == old.cardinality
         && new.type_names().count() == old.type_names().count()
         && new.type_names().zip(old.type_names()).all(|(new, old)| new == old || is_renamed(new, old))
 }

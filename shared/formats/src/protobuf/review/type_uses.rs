@@ -1,6 +1,5 @@
 //! Finds, for each type that a Protobuf file defines, the fields of that file that use it.
 
-use crate::declared_type::LIST_SEPARATOR;
 use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::protobuf::descriptors::symbols::join;
 use crate::{Budget, Exceeded};
@@ -49,8 +48,7 @@ impl<'a> TypeUses<'a> {
 /// has sent as a descriptor has such a message for each map.
 fn map_value(named: &TypeOutline) -> Option<&Declaration> {
     let [_, value] = &named.fields[..] else { return None };
-    let mut options = named.head.attributes.get("options")?.split(LIST_SEPARATOR);
-    options.any(|option| option == "map_entry = true").then_some(value)
+    named.head.options.iter().any(|option| option == "map_entry = true").then_some(value)
 }
 
 /// Finds the type of `field` among `types`, from the innermost scope outwards. It does not use the linker, because an

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use super::reservations::DroppedReservations;
-use crate::declared_type::{Cardinality, TypeCategory};
-use crate::outline::{Declaration, Outline, TypeOutline};
+use crate::declared_type::TypeCategory;
+use crate::outline::{Cardinality, Declaration, Outline, TypeOutline};
 use crate::protobuf::descriptors::default_value::DefaultValue;
 use crate::review::lint_rule::{Lint, LintRule};
 use crate::review::pairing;
@@ -86,7 +86,7 @@ fn fields(
     let mut lints = Vec::new();
     for field in &new.fields {
         let mut report = |rule: LintRule, message| lints.push(rule.at(new.path_of(field), message));
-        let cardinality = field.cardinality();
+        let cardinality = field.cardinality;
         let Some(old_field) = unmatched_old_fields.remove(&field.number) else {
             if cardinality == Cardinality::Required {
                 report(LintRule::CardinalityChanged, "old records lack it; make it optional".to_owned());
@@ -94,7 +94,7 @@ fn fields(
             continue;
         };
 
-        let old_cardinality = old_field.cardinality();
+        let old_cardinality = old_field.cardinality;
         let old_type = old_field.unlabelled_type();
         if old_cardinality != cardinality {
             report(
@@ -117,7 +117,7 @@ fn fields(
         }
     }
 
-    for removed in unmatched_old_fields.into_values().filter(|field| field.cardinality() == Cardinality::Required) {
+    for removed in unmatched_old_fields.into_values().filter(|field| field.cardinality == Cardinality::Required) {
         lints.push(LintRule::CardinalityChanged.at(new.path_of(removed), "old readers require it; keep it".to_owned()));
     }
     lints

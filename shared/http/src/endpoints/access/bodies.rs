@@ -57,8 +57,7 @@ pub(crate) struct RotationRequest {
 }
 
 #[derive(Default, Deserialize)]
-// Released messages about a body of another kind have this name.
-#[serde(default, deny_unknown_fields, expecting = "struct PolicyDto")]
+#[serde(default, deny_unknown_fields, expecting = "a policy")]
 pub(crate) struct PolicyRequest {
     pub(crate) epoch: Option<u64>,
     pub(crate) grants: GrantTexts,

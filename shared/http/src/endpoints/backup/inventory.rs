@@ -57,7 +57,7 @@ async fn get(call: Call) -> HandlerResult {
     page.history.sort_by(|left, right| (&left.subject, left.version).cmp(&(&right.subject, right.version)));
     Ok(HandlerOutput {
         next: next.map(|PrimaryKey { pk, sk }| serde_json::json!([pk, sk]).to_string()),
-        ..json(&api::InventoryDetails { inventory: page, overrides: overrides.map(show_overrides) })?
+        ..json(&api::Inventory { overrides: overrides.map(show_overrides), ..page })?
     })
 }
 

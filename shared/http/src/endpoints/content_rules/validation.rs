@@ -72,6 +72,13 @@ fn add_compatibility(response: &mut api::Validation, error: Option<&RegistryErro
     }
 }
 
-fn show_violation(Violation { rule, severity, path, message, .. }: Violation) -> api::Violation {
-    api::Violation { rule: rule.as_str().to_owned(), level: severity.name().to_owned(), path, message }
+fn show_violation(violation: Violation) -> api::Violation {
+    api::Violation {
+        rule: violation.rule.as_str().to_owned(),
+        level: violation.severity.name().to_owned(),
+        path: violation.path,
+        message: violation.message,
+        check: violation.check.map(str::to_owned),
+        advice: violation.advice.map(str::to_owned),
+    }
 }

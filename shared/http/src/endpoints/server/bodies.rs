@@ -20,12 +20,14 @@ pub(crate) fn show_build(options: &HttpOptions) -> api::SchemaRegistryServerVers
     }
 }
 
-pub(crate) fn show_deployment(options: &HttpOptions, ids: IdRange) -> api::DeploymentDetails<'_> {
+pub(crate) fn show_deployment(options: &HttpOptions, ids: IdRange) -> api::SchemaRegistryDeployment<'_> {
     let id_range = (ids != IdRange::ALL).then(|| ids.to_string().into());
     let inherits_config = options.values.get(&registrar_settings::declared::REGISTRAR_INHERIT_CONFIG).then_some(true);
     let attributes = Cow::Borrowed(&*options.deployment);
-    api::DeploymentDetails {
-        deployment: api::SchemaRegistryDeployment { attributes, id_range, inherits_config },
+    api::SchemaRegistryDeployment {
+        attributes,
+        id_range,
+        inherits_config,
         max_staleness_seconds: Some(options.response_cache.staleness.as_secs()).filter(|&seconds| seconds > 0),
     }
 }

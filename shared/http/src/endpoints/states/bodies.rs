@@ -49,6 +49,7 @@ pub(crate) fn show_summary(summary: &SubjectSummary) -> api::SubjectSummary<'_> 
         deprecated_versions: with(VersionState::Deprecated),
         disabled_versions: with(VersionState::Disabled),
         deleted_versions: summary.deleted.iter().map(|version| version.get()).collect(),
+        deleted_with_subject: None,
         compatibility_level: summary.level.map(|level| level.name().into()),
         mode: summary.mode.map(|mode| mode.name().into()),
     }

@@ -183,5 +183,5 @@ async fn summary(call: Call) -> HandlerResult {
     if is_narrowed {
         summary.deleted.clone_from(&summary.deleted_with_subject);
     }
-    json(&api::SummaryDetails { summary: show_summary(&summary), deleted_with_subject: is_narrowed.then_some(true) })
+    json(&api::SubjectSummary { deleted_with_subject: is_narrowed.then_some(true), ..show_summary(&summary) })
 }

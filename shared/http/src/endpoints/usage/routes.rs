@@ -50,9 +50,12 @@ async fn get(call: Call) -> HandlerResult {
     let page = call.page(Limits { default: 100, max: 100 })?;
     let versions = call.registry().subject_usage(&subject, version, page.offset..page.end()).await?;
     let since = call.registry().store().fetches_since().await?.map(millis);
-    let usage =
-        api::SubjectUsage { subject: subject.to_string().into(), since, versions: versions.iter().map(show).collect() };
-    json(&api::UsageDetails { usage, users_hidden: versions.iter().any(|used| used.hides_fetches).then_some(true) })
+    json(&api::SubjectUsage {
+        subject: subject.to_string().into(),
+        since,
+        versions: versions.iter().map(show).collect(),
+        users_hidden: versions.iter().any(|used| used.hides_fetches).then_some(true),
+    })
 }
 
 pub(super) fn asked_subject(call: &Call) -> Result<Subject, RequestError> {

@@ -11,7 +11,6 @@ use crate::page::Page;
 use crate::type_names::{Definition, TypeNames};
 use maud::{Markup, html};
 use percent_encoding::percent_decode_str;
-use registrar_explain::tokens;
 use registrar_formats::review::{Declaration, SubschemaRole, TreeRow};
 use registrar_model::Subject;
 use registrar_text::unescape_pointer_step;
@@ -101,13 +100,8 @@ fn title_of_part(row: &TreeRow<'_>) -> Option<String> {
 /// Whether a type or field is marked `deprecated`. That is a keyword of JSON Schema, an option of Protobuf, and in Avro
 /// a custom property whose value may be the reason.
 fn is_deprecated(declared: &Declaration) -> bool {
-    let has_option = |options: &String| {
-        let tokens = tokens(options);
-        let mut each = tokens.split(|token| token.is_sign && token.text == "," && token.depth == 0);
-        each.any(|option| option.iter().map(|token| token.text).eq(["deprecated", "=", "true"]))
-    };
     declared.attributes.get("deprecated").is_some_and(|value| !matches!(value.trim_matches('"'), "false" | "null"))
-        || declared.attributes.get("options").is_some_and(has_option)
+        || declared.options.iter().any(|option| option == "deprecated = true")
 }
 
 /// The optional columns of a type's table. One that would be empty is left out, so that the description gets its width.

@@ -14,7 +14,6 @@ use super::invalid::InvalidText;
 use registrar_explain::shape::{self, Shape};
 use registrar_formats::json_text::{KeyOrder, Value};
 use registrar_model::SchemaType;
-use registrar_text::Comments;
 use std::path::{Path, PathBuf};
 
 /// The size in bytes of the largest schema file that is read. Registries take less by default.
@@ -84,14 +83,6 @@ impl Syntax {
             Self::Avro | Self::Idl | Self::Protocol => SchemaType::Avro,
             Self::Protobuf => SchemaType::Protobuf,
             Self::Json | Self::Yaml => SchemaType::Json,
-        }
-    }
-
-    pub(crate) fn comments(syntax: Option<Self>) -> Comments {
-        match syntax {
-            Some(Self::Protobuf | Self::Idl) => Comments::Slashes,
-            Some(Self::Yaml) => Comments::Hash,
-            _ => Comments::None,
         }
     }
 }

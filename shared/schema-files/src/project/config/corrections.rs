@@ -5,7 +5,7 @@ use super::{ExactPatterns, Project, toml_text};
 use crate::files::input::lower_name;
 use crate::files::text::SchemaText;
 use glob::Pattern;
-use registrar_client::Error;
+use registrar_client::Failure;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -36,7 +36,7 @@ struct WrittenSection {
 impl Project {
     /// Returns the TOML lines of a new rule that gives `subject` to `files`. It is written as a table or in braces,
     /// like the project's last rule.
-    pub(crate) fn rule_for(&self, files: &str, subject: &str) -> Result<Vec<String>, Error> {
+    pub(crate) fn rule_for(&self, files: &str, subject: &str) -> Result<Vec<String>, Failure> {
         let heading = WrittenRule::all_of(self)?.pop().map_or(Some(HEADING.to_owned()), |last| last.heading);
         let mut rule = WrittenRule { keys: Map::new(), heading, is_of_environment: false }.with("files", files);
         rule.keys.extend(naming_keys(&[subject.to_owned()]).into_iter().map(|(key, value)| (key.to_owned(), value)));
@@ -47,7 +47,7 @@ impl Project {
 impl WrittenRule {
     /// Returns the project's `[[subjects]]` rules in the order in which they are tried: those of the chosen
     /// environment, and then those of the top level.
-    pub(super) fn all_of(project: &Project) -> Result<Vec<Self>, Error> {
+    pub(super) fn all_of(project: &Project) -> Result<Vec<Self>, Failure> {
         let file: WrittenSection = toml::from_str(project.text()).map_err(|error| error.to_string())?;
         let environment = project.environment().and_then(|name| {
             Some((file.environments.get(name)?, format!("[[environments.{}.subjects]]", toml_text::key(name)), true))

@@ -26,11 +26,10 @@ use crate::files::tree::{FileTree, real_path, relative, unreadable, with_slashes
 use crate::project::versions::FileVersion;
 use accept::{AcceptList, Acceptance};
 use globs::{GlobIndex, RelativePath};
-use registrar_client::{Error, ErrorKind};
+use registrar_client::{ErrorKind, Failure};
 use registrar_explain::SettingPlace;
 use registrar_model::{ContextName, Level, SchemaType, Subject};
 use registrar_settings::declared;
-use registrar_text::Comments;
 use rule::{RuleTarget, SubjectRule};
 use rule_layer::RuleLayer;
 use serde::Deserialize;
@@ -201,7 +200,7 @@ fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) ->
 /// Returns whether a file has only settings of `serve --config`, since people name that file `registrar.toml` too. A
 /// file that cannot be read counts as a project's configuration, so that its error is reported.
 pub(crate) fn is_of_server(file: &Path) -> bool {
-    let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
+    let text = registrar_text::read(file, registrar_text::MAX_BYTES);
     let is_setting = |key: &String| declared::all().any(|one| one.about().is_for_serve() && one.about().key() == *key);
     let table = text.ok().and_then(|text| text.parse::<toml::Table>().ok());
     table.is_some_and(|table| !table.is_empty() && table.keys().all(is_setting))
@@ -223,7 +222,7 @@ fn at_or_above(path: &Path) -> Option<PathBuf> {
 impl Project {
     /// Reads `file`, or else the nearest `registrar.toml` at or above `near` within its repository, or in the working
     /// directory.
-    pub fn find(file: Option<&Path>, near: &Path, environment: Option<&str>) -> Result<Self, Error> {
+    pub fn find(file: Option<&Path>, near: &Path, environment: Option<&str>) -> Result<Self, Failure> {
         let nearest = at_or_above(&real_path(near)?).or_else(|| file_in(Path::new("")));
         match (file.or(nearest.as_deref()), environment) {
             (Some(found), _) => Ok(Self { is_named: file.is_some(), ..Self::read(found, environment)? }),
@@ -234,14 +233,14 @@ impl Project {
         }
     }
 
-    fn read(file: &Path, environment: Option<&str>) -> Result<Self, Error> {
-        let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
+    fn read(file: &Path, environment: Option<&str>) -> Result<Self, Failure> {
+        let text = registrar_text::read(file, registrar_text::MAX_BYTES);
         Self::of_text(file, text.map_err(|error| unreadable(file, error))?, environment)
     }
 
     /// Parses `text` as if it were the content of the `registrar.toml` at `file`, and applies `environment`. The file
     /// need not exist, but the folders in its `roots` and `include` must.
-    pub(crate) fn of_text(file: &Path, text: String, environment: Option<&str>) -> Result<Self, Error> {
+    pub(crate) fn of_text(file: &Path, text: String, environment: Option<&str>) -> Result<Self, Failure> {
         let refused = |why: String| ErrorKind::Usage.because(format!("{}: {why}", file.display()));
         let mut section = Section::parse(&text).map_err(refused)?;
         if let Some(name) = environment {
@@ -266,7 +265,7 @@ impl Project {
 
     /// Reads this project's `registrar.toml` as it was in a Git revision. The folders that it names and the chosen
     /// environment need not exist there.
-    pub(crate) fn as_in(&self, revision: &FileTree<'_>) -> Result<Self, Error> {
+    pub(crate) fn as_in(&self, revision: &FileTree<'_>) -> Result<Self, Failure> {
         let excluded = self.excluded.clone();
         let Some(file) = self.file.as_ref().filter(|file| revision.has(file)) else {
             return Ok(Self { excluded, ..Self::default() });
@@ -307,7 +306,7 @@ impl Project {
 
     /// Fails if files at `path` belong to another `registrar.toml` than this one, since its subjects and levels would
     /// be ignored. Nothing is checked if the user has named the configuration file.
-    pub fn check_covers(&self, path: &Path) -> Result<(), Error> {
+    pub fn check_covers(&self, path: &Path) -> Result<(), Failure> {
         if self.is_named || !path.exists() {
             return Ok(());
         }

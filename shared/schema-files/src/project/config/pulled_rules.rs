@@ -7,13 +7,9 @@ use glob::Pattern;
 use registrar_model::{ContextName, Level, Policy, Subject};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
-use toml_edit::visit_mut::VisitMut;
-use toml_edit::{DocumentMut, Formatted, Value};
 
 const HEADING: &str =
     "# These rules keep the pulled files on their subjects. `pull` updates them until you edit this file.\n";
-/// The first line as releases up to 0.11.0 write it.
-const EARLIER_HEADING: &str = "# These rules keep the pulled files on their subjects.\n";
 const COPY_HINT: &str =
     "# `copy` marks another team's file, which is pushed only if imported, and without this project's settings.\n";
 const CHECKS_HINT: &str = "\
@@ -31,9 +27,6 @@ pub(crate) struct PulledRules {
     /// The `exclude` patterns for the files of built-in Protobuf imports, which must get no subject.
     pub(crate) exclude: BTreeSet<String>,
     subjects: BTreeMap<String, PulledRule>,
-    /// Whether a release up to 0.11.0 has written the file. Its rules then name only subjects, so that such a release
-    /// can still read it, and it pushes what it did.
-    pub(crate) names_only_subjects: bool,
 }
 
 /// What `pull` records about one file.
@@ -77,26 +70,6 @@ impl PulledRule {
     }
 }
 
-/// Writes each string of a document again, and leaves its layout and comments as they are.
-struct Requoting;
-
-impl VisitMut for Requoting {
-    fn visit_string_mut(&mut self, written: &mut Formatted<String>) {
-        if let Value::String(mut requoted) = toml_text::string(written.value()) {
-            requoted.decor_mut().clone_from(written.decor());
-            *written = requoted;
-        }
-    }
-}
-
-/// Returns a TOML text with its strings escaped as this release writes them. Releases up to 0.11.0 escaped them as JSON
-/// does, which differs for some control characters.
-fn with_our_quoting(text: &str) -> Option<String> {
-    let mut document: DocumentMut = text.parse().ok()?;
-    Requoting.visit_document_mut(&mut document);
-    Some(document.to_string())
-}
-
 fn pattern_of(file: &str) -> String {
     format!("//{}", Pattern::escape(file))
 }
@@ -108,7 +81,6 @@ impl PulledRules {
         let file: RulesFile = toml::from_str(text).ok()?;
         let mut rules =
             Self { context: file.context.map(|context| context.0), exclude: file.exclude, ..Self::default() };
-        rules.names_only_subjects = text.starts_with(EARLIER_HEADING);
         for rule in file.subjects {
             let subjects = rule.subjects.iter().map(|name| rules.full_name(name)).collect();
             let level = rule.pulled_level.map(|level| level.0);
@@ -118,7 +90,7 @@ impl PulledRules {
         }
 
         let is_anchored = rules.exclude.iter().chain(rules.subjects.keys()).all(|pattern| pattern.starts_with("//"));
-        (is_anchored && rules.to_text() == with_our_quoting(text)?).then_some(rules)
+        (is_anchored && rules.to_text() == text).then_some(rules)
     }
 
     /// Returns the subject that a rule means by `written`, with its context.
@@ -224,8 +196,7 @@ impl PulledRules {
     }
 
     pub(crate) fn to_text(&self) -> String {
-        let heading = if self.names_only_subjects { EARLIER_HEADING } else { HEADING };
-        let mut text = format!("{heading}{}", self.context_line());
+        let mut text = format!("{HEADING}{}", self.context_line());
         if !self.exclude.is_empty() {
             text += &toml_text::line("exclude", toml_text::list(&self.exclude));
         }
@@ -237,8 +208,7 @@ impl PulledRules {
 mod tests {
     use super::*;
 
-    /// A file as releases up to 0.11.0 write it.
-    const RELEASED: &str = r#"# These rules keep the pulled files on their subjects.
+    const PULLED: &str = r#"# These rules keep the pulled files on their subjects. `pull` updates them until you edit this file.
 exclude = ["//confluent/meta.proto","//google/type/date.proto"]
 
 [[subjects]]
@@ -247,13 +217,13 @@ subjects = ["a*",":.shop:b"]
 
 [[subjects]]
 files = "//q\"_'ü.json"
-subjects = ["q\"\\'ü\u001b\n"]
+subjects = ["q\"\\'ü\u001B\n"]
 "#;
 
     #[test]
-    fn the_file_of_an_earlier_release_is_recognized_and_written_alike() {
-        let rules = PulledRules::parse(RELEASED).unwrap();
-        assert_eq!(rules.to_text(), RELEASED.replace("001b", "001B"));
+    fn the_file_of_a_pull_is_recognized_and_written_alike() {
+        let rules = PulledRules::parse(PULLED).unwrap();
+        assert_eq!(rules.to_text(), PULLED);
     }
 
     #[test]
@@ -261,7 +231,7 @@ subjects = ["q\"\\'ü\u001b\n"]
         for (part, edited) in
             [("exclude", "# ours\nexclude"), ("b\"]", "b\"] # ours"), ("b\"]", "b\"]\nnormalize = true"), ("//a", "a")]
         {
-            assert!(PulledRules::parse(&RELEASED.replace(part, edited)).is_none(), "{edited}");
+            assert!(PulledRules::parse(&PULLED.replace(part, edited)).is_none(), "{edited}");
         }
     }
 

@@ -10,7 +10,7 @@ use crate::files::tree::{FileTree, relative};
 use crate::project::imports::Reader;
 use crate::project::search::FileSearch;
 use crate::project::subjects::{ImportRoots, path_below, record_of};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_text::name_some;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -234,7 +234,7 @@ impl<'a> RuleTable<'a> {
 
     /// Warns of each `[[subjects]]` rule that has no effect or an impossible topic, and returns those warnings as CI
     /// annotations.
-    pub(crate) fn report(&self, reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
+    pub(crate) fn report(&self, reporter: &dyn Reporter) -> Result<Vec<Annotation>, Failure> {
         let written_rules = WrittenRule::all_of(self.project)?;
         let warnings = self.find_ineffective_rules(&written_rules);
 

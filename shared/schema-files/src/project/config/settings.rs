@@ -5,7 +5,7 @@ use super::accept::{AcceptList, digest};
 use super::rule_layer::RuleLayer;
 use crate::files::text::LinkedSchema;
 use crate::project::versions::FileVersion;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_client::view::Rules;
 use registrar_explain::{AcceptEntry, SettingPlace};
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
@@ -180,7 +180,7 @@ impl Settings {
     }
 
     /// Returns the metadata and rules that `push` sends with the schema.
-    pub(crate) fn own_rules(&self) -> Result<Rules, Error> {
+    pub(crate) fn own_rules(&self) -> Result<Rules, Failure> {
         Rules::from_json(&self.complete(json!({})))
             .map_err(|error| format!("the rules of {PROJECT_FILE} cannot be read: {error}").into())
     }

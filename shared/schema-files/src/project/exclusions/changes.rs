@@ -10,7 +10,7 @@ use crate::project::config::PROJECT_FILE;
 use crate::project::imports::Reader;
 use crate::project::search::{FileSearch, SchemaSet};
 use crate::project::versions::is_version_alias;
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_text::name_some;
 use std::collections::{BTreeMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -29,7 +29,7 @@ impl FileSearch {
         revision: &str,
         checked: &SchemaSet,
         reporter: &dyn Reporter,
-    ) -> Result<Vec<Annotation>, Error> {
+    ) -> Result<Vec<Annotation>, Failure> {
         let project = &self.project;
         let Some(project_folder) = project.folder().filter(|folder| folder.starts_with(&repository.top)) else {
             return Ok(Vec::new());

@@ -11,7 +11,7 @@ use crate::project::config::{PROJECT_FILE, RuleTable};
 use crate::project::imports::Reader;
 use crate::project::search::FileSearch;
 use crate::project::versions::{has_version_number, is_version_alias};
-use registrar_client::{Error, Reporter};
+use registrar_client::{Failure, Reporter};
 use registrar_model::SchemaType;
 use registrar_text::name_some;
 use std::collections::{BTreeSet, HashSet};
@@ -60,7 +60,7 @@ impl FileSearch {
 
     /// Prints a note on the Avro and Protobuf files that are not pushed because they lie outside the `roots` of
     /// `registrar.toml`, as those of a new module do. Excluded files and those of nested projects do not count.
-    pub fn note_files_outside_roots(&self, reporter: &dyn Reporter) -> Result<(), Error> {
+    pub fn note_files_outside_roots(&self, reporter: &dyn Reporter) -> Result<(), Failure> {
         let Some(top) = self.project.folder() else { return Ok(()) };
         if self.project.roots().is_empty() {
             return Ok(());
@@ -86,7 +86,7 @@ impl FileSearch {
 
     /// Prints notes and warnings about the project as a whole, such as excluded files, empty submodules, and rules of
     /// `registrar.toml` without an effect. Returns the annotations for CI. `paths` are those of the command.
-    pub fn report_project(&self, paths: &[PathBuf], reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
+    pub fn report_project(&self, paths: &[PathBuf], reporter: &dyn Reporter) -> Result<Vec<Annotation>, Failure> {
         let paths = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         let mut annotations = self.report_checkout(&paths, reporter);
         let Some(top) = self.project.folder() else { return Ok(annotations) };
@@ -113,7 +113,7 @@ impl FileSearch {
 
     /// Lists the files below the project's folder `top`, its roots and the command's `paths`. A root or a given path
     /// needs a listing of its own if it is hidden, ignored by Git, or outside the project's folder.
-    fn list_project_files(&self, top: &Path, paths: &[PathBuf]) -> Result<Vec<PathBuf>, Error> {
+    fn list_project_files(&self, top: &Path, paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
         let mut files = BTreeSet::from_iter(FileTree::Disk.files_below(top)?);
         let included = self.project.include().iter().filter(|folder| folder.starts_with(top));
         for path in self.project.roots().iter().chain(included).chain(paths) {

@@ -3,7 +3,7 @@
 use super::ImportGraph;
 use crate::files::tree::real_path;
 use crate::project::search::FileSearch;
-use registrar_client::Error;
+use registrar_client::Failure;
 use std::collections::HashSet;
 use std::path::PathBuf;
 
@@ -25,7 +25,11 @@ impl ImportGraph {
     /// The files in an `include` folder count as copies only if some file outside the folder imports one of them.
     /// The reason is that `include` may also name the folder at which the project's own import paths begin.
     /// `imports` has the imports of files that are not in the graph.
-    pub(crate) fn mark_copies(&mut self, search: &FileSearch, mut imports: Vec<(PathBuf, usize)>) -> Result<(), Error> {
+    pub(crate) fn mark_copies(
+        &mut self,
+        search: &FileSearch,
+        mut imports: Vec<(PathBuf, usize)>,
+    ) -> Result<(), Failure> {
         for unit in &self.units {
             imports.extend(unit.imports.iter().map(|(_, to)| (unit.schema.own.path().to_owned(), *to)));
         }

@@ -3,11 +3,15 @@
 use super::ImportGraph;
 use crate::files::tree::{FileTree, real_path};
 use crate::project::search::{FileSearch, Listing};
-use registrar_client::{Error, ErrorKind, Reporter};
+use registrar_client::{ErrorKind, Failure, Reporter};
 use std::path::PathBuf;
 
 /// Reads the schema files at `paths` from the disk, with all that they import, and returns their import graph.
-pub(crate) fn read_tree(search: &FileSearch, paths: &[PathBuf], reporter: &dyn Reporter) -> Result<ImportGraph, Error> {
+pub(crate) fn read_tree(
+    search: &FileSearch,
+    paths: &[PathBuf],
+    reporter: &dyn Reporter,
+) -> Result<ImportGraph, Failure> {
     read_files(&FileTree::Disk, search, paths, reporter)
 }
 
@@ -17,7 +21,7 @@ pub(crate) fn read_files(
     search: &FileSearch,
     paths: &[PathBuf],
     reporter: &dyn Reporter,
-) -> Result<ImportGraph, Error> {
+) -> Result<ImportGraph, Failure> {
     let mut readers = Vec::new();
     let mut all = Vec::new();
     let real = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;

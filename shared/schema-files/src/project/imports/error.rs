@@ -1,7 +1,7 @@
 //! `LinkError`: why the imports of a schema cannot be found.
 
 use crate::files::tree::Unreadable;
-use registrar_client::Error;
+use registrar_client::Failure;
 
 /// Why a schema cannot be linked with the files that it imports. A name that no file defines is no such error.
 #[derive(Debug, thiserror::Error)]
@@ -13,7 +13,7 @@ pub(crate) enum LinkError {
     TwoDefinitions { importer: String, name: String, files: [String; 2] },
 }
 
-impl From<LinkError> for Error {
+impl From<LinkError> for Failure {
     fn from(error: LinkError) -> Self {
         error.to_string().into()
     }

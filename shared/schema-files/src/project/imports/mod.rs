@@ -14,7 +14,7 @@ use crate::files::tree::{Content, FileTree, is_no_text, unreadable, without_dots
 use crate::project::config::Project;
 use crate::project::versions::SeriesIndex;
 use percent_encoding::percent_decode_str;
-use registrar_client::{Error, ErrorKind};
+use registrar_client::{ErrorKind, Failure};
 use registrar_formats::review::path_of_url;
 use registrar_model::SchemaType;
 use std::cell::RefCell;
@@ -122,7 +122,7 @@ impl<'a> Reader<'a> {
         Ok(schemas)
     }
 
-    pub(crate) fn schemas_of(&self, file: SourceFile, reason: ReadReason) -> Result<Schemas, Error> {
+    pub(crate) fn schemas_of(&self, file: SourceFile, reason: ReadReason) -> Result<Schemas, Failure> {
         let reason = self.declared(&file.path).map_or(reason, |language| ReadReason::Named(Some(language)));
         let told = if let ReadReason::Named(told) = reason { told } else { None };
         let unknown = || ErrorKind::Usage.because(format!("{} is not an {EXTENSIONS} file; give --type", file.label));

@@ -8,7 +8,7 @@ use crate::project::config::Names;
 use crate::project::imports::{Reader, Schemas};
 use crate::project::layout::Layout;
 use crate::project::subjects::record_of;
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_explain::SettingPlace;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -19,7 +19,7 @@ impl FileSearch {
     ///
     /// If the listing is one version file, such as `v3.avsc`, the versions before it are added too. They are not
     /// checked themselves, and serve only as its earlier versions.
-    pub(super) fn linked(&self, listing: Listing<'_>) -> Result<SchemaSet, Error> {
+    pub(super) fn linked(&self, listing: Listing<'_>) -> Result<SchemaSet, Failure> {
         let Listing { mut reader, layout, mut schemas, rest: mut set } = listing;
         let root = reader.roots[0].clone();
 
@@ -52,7 +52,7 @@ impl FileSearch {
         root: &Path,
         layout: &Layout,
         reader: &mut Reader<'_>,
-    ) -> Result<Entry, Error> {
+    ) -> Result<Entry, Failure> {
         let version = layout.version(text.path());
         let schema = layout.link(reader, text)?;
 
@@ -86,7 +86,7 @@ impl FileSearch {
 }
 
 /// Reads the version files that come before `file` in its subject's folder.
-fn read_versions_before(file: &Path, layout: &Layout, reader: &mut Reader<'_>) -> Result<Schemas, Error> {
+fn read_versions_before(file: &Path, layout: &Layout, reader: &mut Reader<'_>) -> Result<Schemas, Failure> {
     let mut versions = Vec::new();
     for path in layout.versions_before(file) {
         let schemas = reader.read(path, ReadReason::Named(None)).map_err(|error| unreadable(path, error))?;

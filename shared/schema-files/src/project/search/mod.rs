@@ -10,9 +10,9 @@ use crate::project::config::settings::Settings;
 use crate::project::config::{Names, Project, is_name_of};
 use crate::project::imports::{Reader, Schemas};
 use crate::project::layout::{Layout, MANIFEST, Version, number_of};
-use registrar_client::{Error, ErrorKind, Reporter};
+use registrar_client::{ErrorKind, Failure, Reporter};
 use registrar_model::SchemaType;
-use registrar_text::{Comments, name_some};
+use registrar_text::name_some;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -117,7 +117,7 @@ impl SchemaSet {
 
     /// Returns the only schema of a set that was read from one file. If the file has several types, it is the one that
     /// no other contains. Fails for a folder, or if there is no single such schema.
-    pub fn into_one(self) -> Result<LinkedSchema, Error> {
+    pub fn into_one(self) -> Result<LinkedSchema, Failure> {
         if self.is_folder {
             return Err(ErrorKind::Usage.because("give one schema, not a folder"));
         }
@@ -127,7 +127,7 @@ impl SchemaSet {
 
     /// Fails if one of the two sets was read from a folder and the other from a single file, since no path of one would
     /// match the other.
-    pub fn check_comparable(&self, other: &Self) -> Result<(), Error> {
+    pub fn check_comparable(&self, other: &Self) -> Result<(), Failure> {
         if self.is_folder == other.is_folder {
             return Ok(());
         }
@@ -135,7 +135,7 @@ impl SchemaSet {
     }
 
     /// Returns this set, or fails if it has no schema, so that a mistyped `path` does not pass a check.
-    pub fn filled(self, path: &Path) -> Result<Self, Error> {
+    pub fn filled(self, path: &Path) -> Result<Self, Failure> {
         match self.unread.values().next() {
             _ if self.asked().next().is_some() => Ok(self),
             Some(unread) => Err(unread.sentence().into()),
@@ -145,7 +145,7 @@ impl SchemaSet {
 
     /// Merges `other`, the schemas that were read at `path`, into this set. Their keys become absolute paths, so that
     /// the schemas of several files and folders fit into one set.
-    pub fn absorb(&mut self, path: &Path, other: Self) -> Result<(), Error> {
+    pub fn absorb(&mut self, path: &Path, other: Self) -> Result<(), Failure> {
         let root = real_path(path)?;
         for ((_, member), entry) in other.entries {
             let key = (entry.schema.own.path().to_owned(), member);
@@ -199,7 +199,7 @@ impl UnreadableFile {
 
 /// Returns the index of the outermost schema among `all`, which is the only one that no other contains as a nested Avro
 /// type. Fails if there are several such schemas, or none.
-pub(crate) fn outermost(all: &Schemas) -> Result<usize, Error> {
+pub(crate) fn outermost(all: &Schemas) -> Result<usize, Failure> {
     let is_inner = |one: &SchemaText| {
         all.iter().any(|other| {
             one.member.as_ref().is_some_and(|name| other.links.defined.iter().skip(1).any(|inner| inner == name))
@@ -253,12 +253,12 @@ fn select_type(schemas: Schemas, name: &str) -> Schemas {
 
 impl FileSearch {
     /// Returns the schemas of a file, of a folder, or of stdin for `-`.
-    pub fn on_disk(&self, path: &Path) -> Result<SchemaSet, Error> {
+    pub fn on_disk(&self, path: &Path) -> Result<SchemaSet, Failure> {
         self.linked(self.list(&FileTree::Disk, "", path)?)
     }
 
     /// Returns the schemas that a Git revision has at `path`. The set is empty if the revision lacks that path.
-    pub fn at_revision(&self, revision: &str, path: &Path) -> Result<SchemaSet, Error> {
+    pub fn at_revision(&self, revision: &str, path: &Path) -> Result<SchemaSet, Failure> {
         let repository = Repository::around(&real_path(path)?)?;
         let tree = self.tree_at(&repository, revision, &[path.to_owned()])?;
         self.linked(self.list(&tree, &format!("git:{revision}:"), path)?)
@@ -272,7 +272,7 @@ impl FileSearch {
         revision: &str,
         paths: &[PathBuf],
         wanted: Option<&BTreeSet<PathBuf>>,
-    ) -> Result<SchemaSet, Error> {
+    ) -> Result<SchemaSet, Failure> {
         let mut tree = self.tree_at(repository, revision, paths)?;
         if let FileTree::Git { only, .. } = &mut tree {
             *only = wanted;
@@ -291,7 +291,7 @@ impl FileSearch {
         repository: &Repository,
         revision: &str,
         set: &mut SchemaSet,
-    ) -> Result<(), Error> {
+    ) -> Result<(), Failure> {
         let tree = self.tree_at(repository, revision, &[])?;
         let top = &repository.top;
         let mut reader = self.reader(&tree, &format!("git:{revision}:"), Path::new(""), top)?;
@@ -320,7 +320,7 @@ impl FileSearch {
         repository: &'a Repository,
         revision: &str,
         asked: &[PathBuf],
-    ) -> Result<FileTree<'a>, Error> {
+    ) -> Result<FileTree<'a>, Failure> {
         let blobs = repository.files(revision)?;
         let mut untracked = Vec::new();
         let asked = asked.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
@@ -339,7 +339,7 @@ impl FileSearch {
         origin: &str,
         shown: &Path,
         root: &Path,
-    ) -> Result<Reader<'a>, Error> {
+    ) -> Result<Reader<'a>, Failure> {
         let mut roots = vec![root.to_owned()];
         for folder in &self.include {
             roots.push(real_path(folder)?);
@@ -350,7 +350,12 @@ impl FileSearch {
 
     /// Reads the schemas at `path`, without linking their imports. The path is a folder, a file, or `FILE#TYPE` for one
     /// type of a file. `origin` begins each label, such as `git:main:`, and is empty for the disk.
-    pub(crate) fn list<'a>(&'a self, tree: &'a FileTree<'a>, origin: &str, path: &Path) -> Result<Listing<'a>, Error> {
+    pub(crate) fn list<'a>(
+        &'a self,
+        tree: &'a FileTree<'a>,
+        origin: &str,
+        path: &Path,
+    ) -> Result<Listing<'a>, Failure> {
         let (path, type_name) = split_member(path);
         let resolved_path = tree.real_path(path)?;
         let is_folder = if matches!(tree, FileTree::Disk) { path.is_dir() } else { !tree.has(&resolved_path) };
@@ -387,7 +392,7 @@ impl FileSearch {
 
     /// Finds the subject folders, as the command `apply` lays them out, for a file such as `v2.avsc` in `folder`. If
     /// the folder has a `subject.json`, the folders beside it are included, because that file can refer to them.
-    fn find_layout_around(&self, reader: &Reader<'_>, folder: &Path) -> Result<Layout, Error> {
+    fn find_layout_around(&self, reader: &Reader<'_>, folder: &Path) -> Result<Layout, Failure> {
         let layout_root = match folder.parent() {
             Some(parent) if reader.tree.has(&folder.join(MANIFEST)) => parent,
             _ => folder,
@@ -397,9 +402,7 @@ impl FileSearch {
 
     fn text_of(tree: &FileTree<'_>, path: &Path, real: &Path) -> io::Result<String> {
         match tree {
-            FileTree::Disk if path.as_os_str() == "-" => {
-                registrar_text::read_from(io::stdin(), Comments::Slashes, MAX_FILE_BYTES)
-            }
+            FileTree::Disk if path.as_os_str() == "-" => registrar_text::read_from(io::stdin(), MAX_FILE_BYTES),
             FileTree::Disk if Syntax::of(path).is_none() => tree::read_any(path).map(Content::into_text),
             _ => tree.read(real).map(Content::into_text),
         }
@@ -407,7 +410,7 @@ impl FileSearch {
 
     /// Reads the schemas below `root`, except for excluded files, and for links and copies that repeat another file.
     /// The listing's `rest` records the files that hold no schema or were not read.
-    fn list_folder<'a>(&self, reader: Reader<'a>, root: &Path) -> Result<Listing<'a>, Error> {
+    fn list_folder<'a>(&self, reader: Reader<'a>, root: &Path) -> Result<Listing<'a>, Failure> {
         let tree = reader.tree;
         let mut files = tree.files_below(root)?;
         files.retain(|file| !file.ends_with(MANIFEST) || !self.project.excludes(file, root));
@@ -442,7 +445,7 @@ impl FileSearch {
     }
 
     /// Adds the schemas of one file below `root` to the listing, or records why a likely schema file gives none.
-    fn list_file(&self, listing: &mut Listing<'_>, root: &Path, file: &Path) -> Result<(), Error> {
+    fn list_file(&self, listing: &mut Listing<'_>, root: &Path, file: &Path) -> Result<(), Failure> {
         let reader = &mut listing.reader;
         let tree = reader.tree;
         if reader.syntax_of(file).is_none() {

@@ -10,7 +10,7 @@ use crate::push::status::FoundVersion;
 use crate::review::compare_spelling;
 use crate::review::own_text::has_own_text_of;
 use crate::review::registered;
-use registrar_client::{Error, RegistryClient, calls};
+use registrar_client::{Failure, RegistryClient, calls};
 use registrar_formats::review::Likeness;
 use std::collections::HashMap;
 
@@ -33,7 +33,7 @@ pub(super) fn is_version_of(version: &LinkedSchema, file: &LinkedSchema) -> bool
 
 impl SeriesAlignment {
     /// Reads the live versions of `subject`, and matches `files` to them. `files` must be sorted by version number.
-    pub(super) async fn read(client: &RegistryClient, subject: &str, files: &[&LinkedSchema]) -> Result<Self, Error> {
+    pub(super) async fn read(client: &RegistryClient, subject: &str, files: &[&LinkedSchema]) -> Result<Self, Failure> {
         let mut alignment = Self::default();
         let mut numbers = client.list(calls::versions(subject)).await?;
         numbers.sort_unstable();

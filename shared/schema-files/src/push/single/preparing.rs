@@ -12,7 +12,7 @@ use crate::push::{Push, PushOptions};
 use crate::review::registered;
 use crate::review::warn_of_misspelt_logical_types;
 use registrar_api::SchemaReference;
-use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Workers};
+use registrar_client::{ErrorKind, Failure, RegistryClient, Reporter, Workers};
 use registrar_model::{Reference, SchemaType, Subject};
 use std::path::Path;
 use std::rc::Rc;
@@ -27,7 +27,7 @@ impl<'a> Submission<'a> {
         path: &Path,
         given: &[GivenReference],
         reporter: &'static dyn Reporter,
-    ) -> Result<Self, Error> {
+    ) -> Result<Self, Failure> {
         let listing = search.list(&FileTree::Disk, "", path)?;
         let text = only_schema(&listing)?;
         let mut reader = listing.reader;
@@ -66,7 +66,7 @@ impl<'a> Submission<'a> {
     }
 }
 
-fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Error> {
+fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Failure> {
     if listing.rest.is_folder {
         return Err(ErrorKind::Usage.because("give one schema, not a folder; `registrar push` registers a folder"));
     }
@@ -81,7 +81,7 @@ async fn resolve_imports(
     text: &Rc<SchemaText>,
     given: &[SchemaReference<'static>],
     reader: &mut Reader<'_>,
-) -> Result<(LinkedSchema, Vec<Import>), Error> {
+) -> Result<(LinkedSchema, Vec<Import>), Failure> {
     let mut schema = LinkedSchema::new(Rc::clone(text), Vec::new());
     let is_given = |name: &String| given.iter().any(|reference| reference.name == name.as_str());
     if text.links.needed.iter().all(is_given) {
@@ -109,7 +109,7 @@ fn read_series(
     project: &Project,
     subject: &str,
     text: &Rc<SchemaText>,
-) -> Result<Option<ImportGraph>, Error> {
+) -> Result<Option<ImportGraph>, Failure> {
     let context = Subject::parse(subject).context().clone();
     let graph = ImportGraph::new(std::slice::from_mut(reader), vec![(0, Rc::clone(text))], project, context)?;
     let has_subject = graph.units[0].subjects.iter().any(|name| name == subject);
@@ -132,7 +132,7 @@ impl LocalImports {
         schema: &LinkedSchema,
         imported_files: &[Import],
         reader: Reader<'_>,
-    ) -> Result<Self, Error> {
+    ) -> Result<Self, Failure> {
         let context = Subject::parse(subject).context().clone();
         let texts = imported_files.iter().map(|import| (0, Rc::clone(&import.schema))).collect();
         let mut graph = ImportGraph::new(&mut [reader], texts, &search.project, context)?;
@@ -172,7 +172,7 @@ async fn assign_import_subjects(
     subject: &str,
     imports: &[(String, usize)],
     graph: &mut ImportGraph,
-) -> Result<(), Error> {
+) -> Result<(), Failure> {
     let latest_version = if imports.is_empty() { None } else { registered::latest(client, subject).await? };
     for (name, index) in imports {
         let mut references = latest_version.iter().flat_map(|latest| &latest.references);

@@ -10,14 +10,14 @@ use crate::import::preflight::ImportPlan;
 use crate::import::source::DesiredState;
 use crate::import::{Comparison, Cutover, Remedy, entry_plan, modes, remedies, reservation};
 use crate::inventory::{IMPORT, Inventory, SettingKind};
-use registrar_client::Error;
+use registrar_client::Failure;
 use registrar_model::Subject;
 use std::collections::BTreeSet;
 
 impl Session<'_> {
     /// Restores the old modes of the target's subjects after a failed import. A subject that is partly copied keeps
     /// IMPORT, since only force could switch it again.
-    pub(in crate::import) async fn release_finished(&mut self, round: &mut Round) -> Result<(), Error> {
+    pub(in crate::import) async fn release_finished(&mut self, round: &mut Round) -> Result<(), Failure> {
         self.plan(round).await?;
         let Round { plan, target, .. } = round;
         let mut open: BTreeSet<_> = plan.changed_versions().map(|key| &key.subject).collect();
@@ -38,7 +38,7 @@ impl Session<'_> {
     pub(in crate::import) async fn finish(
         &mut self,
         Round { desired, target, plan, entries }: Round,
-    ) -> Result<Comparison, Error> {
+    ) -> Result<Comparison, Failure> {
         let api = &self.api;
         let source = &desired.inventory;
         self.journal.placeholders.extend(reservation::placeholders(source));
@@ -83,7 +83,7 @@ impl Session<'_> {
 
     /// Restores the old modes of the subjects and contexts that this import has switched to IMPORT, and closes the
     /// state file. Those that are in IMPORT mode on the source keep that mode.
-    async fn release_modes_and_close_journal(&mut self, source: &Inventory, plan: &ImportPlan) -> Result<(), Error> {
+    async fn release_modes_and_close_journal(&mut self, source: &Inventory, plan: &ImportPlan) -> Result<(), Failure> {
         let (staying_in_import, leaving_import): (Vec<_>, _) =
             self.journal.held().into_iter().partition(|scope| source.own_mode(scope) == Some(IMPORT));
         modes::release(&self.api, &mut self.journal, &leaving_import).await?;
@@ -169,7 +169,7 @@ impl Session<'_> {
         source: &Inventory,
         target: &Inventory,
         plan: &ImportPlan,
-    ) -> Result<Vec<Finding>, Error> {
+    ) -> Result<Vec<Finding>, Failure> {
         let api = &self.api;
         // A context that stands for its subjects must stay in IMPORT until they have their own modes.
         let final_modes = plan.modes.iter().filter_map(|scope| Some((scope, source.own_mode(scope)?)));

@@ -1,8 +1,7 @@
-//! `TypedClient`, a view of a registry client whose errors have a kind to match on. It is the one place that interprets
-//! a registry's error responses.
+//! Sends the requests of a `RegistryClient`. This is the one place that interprets a registry's error responses.
 
 use crate::refusal::{RegistryRefusal, without_quoted_schema};
-use crate::{Call, Error, ErrorKind, RegistryClient, Transport, plain};
+use crate::{Call, ErrorKind, Failure, RegistryClient, Transport, plain};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::header::{ACCEPT, CONTENT_TYPE};
@@ -14,14 +13,9 @@ use serde_json::Value;
 
 const MEDIA_TYPE: &str = "application/vnd.schemaregistry.v1+json";
 
-/// A view of a [`RegistryClient`] whose requests fail with an [`Error`], which has a kind to match on, instead of an
-/// exit status.
-#[derive(Clone, Copy)]
-pub struct TypedClient<'a>(pub(crate) &'a RegistryClient);
-
-impl<'a> TypedClient<'a> {
-    fn credentials_advice(self) -> &'a str {
-        if let RegistryClient::Remote(remote) = self.0
+impl RegistryClient {
+    fn credentials_advice(&self) -> &str {
+        if let Self::Remote(remote) = self
             && let Some(advice) = &remote.credentials_advice
         {
             return advice;
@@ -31,28 +25,26 @@ impl<'a> TypedClient<'a> {
 
     /// Sends an HTTP request with the caller's own headers, and returns the response whatever its status. The URI must
     /// have only a path and a query.
-    pub fn exchange(self, request: Request<Bytes>) -> BoxFuture<'a, Result<Response<Bytes>, Error>> {
+    pub fn exchange(&self, request: Request<Bytes>) -> BoxFuture<'_, Result<Response<Bytes>, Failure>> {
         Box::pin(async move {
-            match self.0 {
-                RegistryClient::Remote(remote) => remote.send(&request).await,
-                RegistryClient::InProcess(registry) => Ok(registry.answer(request).await),
+            match self {
+                Self::Remote(remote) => remote.send(&request).await,
+                Self::InProcess(registry) => Ok(registry.answer(request).await),
             }
         })
     }
-}
 
-impl TypedClient<'_> {
     /// Makes a call with a header that keeps it out of a registrar's records of schema usage and of refused requests.
     /// It is meant for a call that only prepares another one.
     #[doc(hidden)]
-    pub async fn call_uncounted<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Error> {
+    pub async fn call_uncounted<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Failure> {
         let mut request = request(&call.method, &call.path, call.body.as_ref())?;
         request.headers_mut().insert(registrar_api::UNCOUNTED_HEADER, http::HeaderValue::from_static("true"));
         self.read(&call, &self.exchange(request).await?)
     }
 }
 
-pub(crate) fn request(method: &Method, path: &str, body: Option<&Value>) -> Result<Request<Bytes>, Error> {
+pub(crate) fn request(method: &Method, path: &str, body: Option<&Value>) -> Result<Request<Bytes>, Failure> {
     let request = Request::builder().method(method).uri(path).header(ACCEPT, MEDIA_TYPE);
     let request = match body {
         Some(body) => request.header(CONTENT_TYPE, MEDIA_TYPE).body(body.to_string().into()),
@@ -61,16 +53,16 @@ pub(crate) fn request(method: &Method, path: &str, body: Option<&Value>) -> Resu
     Ok(request.map_err(|error| error.to_string())?)
 }
 
-impl Transport for TypedClient<'_> {
-    type Error = Error;
+impl Transport for RegistryClient {
+    type Error = Failure;
 
-    async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, Error> {
+    async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, Failure> {
         self.exchange(request(method, path, body)?).await
     }
 
-    /// Turns an error response into an [`Error`]. Its kind follows from the status and error code, and its message is
+    /// Turns an error response into a [`Failure`]. Its kind follows from the status and error code, and its message is
     /// the registry's, with a hint where the cause may be the credentials or a proxy.
-    fn refused(&self, _: &Method, path: &str, response: &Response<Bytes>) -> Error {
+    fn refused(&self, _: &Method, path: &str, response: &Response<Bytes>) -> Failure {
         if path.starts_with("/x/") && is_unknown_route(response) {
             return needs_registrar(path, response);
         }
@@ -88,9 +80,9 @@ impl Transport for TypedClient<'_> {
         let body = serde_json::from_slice::<Value>(response.body()).unwrap_or_default();
         let cause = body.get("message").map(|message| without_quoted_schema(&plain(message)));
         let refusal = RegistryRefusal { status, cause: cause.as_deref() };
-        let is_for_person = match self.0 {
-            RegistryClient::Remote(remote) => remote.reporter.is_for_person(),
-            RegistryClient::InProcess(registry) => registry.is_for_person(),
+        let is_for_person = match self {
+            Self::Remote(remote) => remote.reporter.is_for_person(),
+            Self::InProcess(registry) => registry.is_for_person(),
         };
         let message = if is_for_person { refusal.for_person() } else { refusal.to_string() };
 
@@ -108,7 +100,7 @@ impl Transport for TypedClient<'_> {
         kind.because(format!("{message}{proxy_clause}{hint}"))
     }
 
-    fn unreadable(&self, _: &Method, path: &str, error: &serde_json::Error) -> Error {
+    fn unreadable(&self, _: &Method, path: &str, error: &serde_json::Error) -> Failure {
         let why = error.to_string();
         match why.strip_prefix("missing field `").and_then(|rest| rest.split_once('`')) {
             Some((member, _)) => lacks(member),
@@ -120,7 +112,7 @@ impl Transport for TypedClient<'_> {
     }
 }
 
-pub(crate) fn needs_registrar(path: &str, response: &Response<Bytes>) -> Error {
+pub(crate) fn needs_registrar(path: &str, response: &Response<Bytes>) -> Failure {
     // A registrar names the setting that has turned a route off.
     let error = serde_json::from_slice::<ErrorBody>(response.body()).ok();
     if let Some(error) = error.filter(|error| error.detail().is_some()) {
@@ -132,7 +124,7 @@ pub(crate) fn needs_registrar(path: &str, response: &Response<Bytes>) -> Error {
     ))
 }
 
-pub(crate) fn lacks(member: &str) -> Error {
+pub(crate) fn lacks(member: &str) -> Failure {
     ErrorKind::Unreadable.because(format!("the response has no {member}; check the URL"))
 }
 
