@@ -12,7 +12,6 @@ from datetime import datetime
 import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
-LAST_ID = 2**31 - 1
 CACHE_EPOCHS = 16
 
 
@@ -84,19 +83,6 @@ def enable_expiry(dynamodb, table):
                  % (table["TableName"], expiry["AttributeName"]))
 
 
-def unused_ids(dynamodb, arguments):
-    """Prints a range above the counters of all contexts. Drafts have an attribute `n` too, which can only raise the range."""
-    pages = dynamodb.get_paginator("scan").paginate(TableName=arguments.source, ConsistentRead=True,
-                                                    FilterExpression="attribute_exists(n)")
-    counters = [int(item["n"]["N"]) for page in pages for item in page["Items"]]
-    highest = max((counter for counter in counters if counter <= arguments.last_id), default=None)
-    if highest is None:
-        sys.exit("%s has no counter up to %d; choose the range by hand" % (arguments.source, arguments.last_id))
-    if highest == arguments.last_id:
-        sys.exit("the id %d is used; choose another --last-id" % highest)
-    print("IdRange=%d-%d" % (highest + 1, arguments.last_id))
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     commands = parser.add_subparsers(required=True)
@@ -111,8 +97,6 @@ def main():
     table = command("table", restore, ["source", "target"], "restore the source as a new table, and protect it")
     table.add_argument("--time", type=moment, help="such as 2026-12-01T09:30:00Z; default: the latest possible")
     command("protect", protect, ["target"], "wait for a restore, then switch on recovery, deletion protection and expiry")
-    ids = command("ids", unused_ids, ["source"], "print a range of ids that the source has not given out; stop its writers first")
-    ids.add_argument("--last-id", type=int, default=LAST_ID, help="end of this region's range")
     arguments = parser.parse_args()
     try:
         arguments.run(boto3.client("dynamodb"), arguments)

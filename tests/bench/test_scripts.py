@@ -26,6 +26,11 @@ def test_long_histories(script):
 
 
 @pytest.mark.long
+def test_round_trips_stay_flat_as_the_registry_grows(script):
+    script("bench/size.py")
+
+
+@pytest.mark.long
 @pytest.mark.needs("valgrind")
 def test_instruction_counts(script):
     assert binary() != str(PROGRAMS / "registrar"), "this needs an optimized program: run it with --long, or name one in REGISTRAR_BIN"

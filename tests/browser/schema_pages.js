@@ -54,23 +54,6 @@ async function each_named_type_has_a_section_and_the_carried_one_comes_first(per
   if (person.scripts) await at(person, WIDE, () => inspect(person))
 }
 
-// The numbers and hashes in these addresses were printed by release 0.11.0.
-async function released_links_lead_to_the_same_types_and_fields(person, { ann }) {
-  await ann.register('linked-traces', TRACE, { schemaType: 'PROTOBUF' })
-  await ann.register('linked-payment', JSON.stringify(PAYMENT), { schemaType: 'JSON' })
-  for (const [subject, fragment, name] of [
-    ['linked-traces', 'field-4', 'Span'], ['linked-traces', 'n845f3301ead773e3', 'Span'],
-    ['linked-traces', 'field-12', 'time_unix_nano'], ['linked-traces', 'na24db759ab5b312f', 'time_unix_nano'],
-    ['linked-traces', 'field-16', 'Flags'], ['linked-traces', 'nf3eec7c9657bc55f', 'Flags'],
-    ['linked-payment', 'field-4', 'iban'], ['linked-payment', 'n2e7d31de626424aa', 'iban'],
-    ['linked-payment', 'field-7', 'status'], ['linked-payment', 'na57e50b495b0c1b7', 'status'],
-  ]) {
-    await person.open('decode')
-    await person.open(`subject?subject=${subject}#${fragment}`)
-    assert.equal(await person.page.locator(':target').evaluate(target => target.closest('.row, .type').querySelector('.name').textContent), name)
-  }
-}
-
 async function objects_without_a_name_stay_nested_and_descriptions_take_the_free_width(person, { ann }) {
   await ann.register('payment', JSON.stringify(PAYMENT), { schemaType: 'JSON' })
   await person.open('subject?subject=payment')
@@ -192,7 +175,7 @@ async function each_level_and_mode_is_explained_where_it_is_chosen(person) {
 }
 
 module.exports = [
-  each_named_type_has_a_section_and_the_carried_one_comes_first, released_links_lead_to_the_same_types_and_fields,
+  each_named_type_has_a_section_and_the_carried_one_comes_first,
   objects_without_a_name_stay_nested_and_descriptions_take_the_free_width, the_first_field_is_in_the_upper_half_and_the_text_has_one_tab,
   the_filters_of_a_list_are_folded_only_on_a_phone, the_editor_stands_beside_its_verdict_and_the_main_button_is_the_next_step,
   a_finding_leads_to_its_line, the_editor_has_the_colours_of_the_tab_text_and_stays_a_text_area, each_level_and_mode_is_explained_where_it_is_chosen,

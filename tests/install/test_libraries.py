@@ -1,7 +1,4 @@
-"""The public libraries can be used outside this workspace, and keep their released items."""
-import os
-import sys
-
+"""The public libraries can be used outside this workspace."""
 import pytest
 
 from runner.places import TARGET
@@ -9,18 +6,11 @@ from runner.places import TARGET
 pytestmark = pytest.mark.timeout(0)
 
 
-def test_the_libraries_build_alone_and_keep_their_items(command):
+def test_the_libraries_build_alone(command):
     """The rest of the workspace gives their dependencies more features than a user's build has."""
     libraries = ["--locked", "--quiet", "-p", "registrar-formats", "-p", "registrar-codecs"]
     command("cargo", "check", *libraries, installs=True)
     command("cargo", "doc", "--no-deps", *libraries, env={"RUSTDOCFLAGS": "-D warnings"}, installs=True)
-    command(sys.executable, "-m", "released.surface", "library", TARGET / "doc")
-
-
-@pytest.mark.long
-@pytest.mark.needs("git-checkout", "cargo-semver-checks")
-def test_semver(script):
-    script("released/semver.py", TARGET / "semver", env={"PATH": f"{TARGET}/semver-checks/bin{os.pathsep}{os.environ['PATH']}"}, installs=True)
 
 
 @pytest.mark.long

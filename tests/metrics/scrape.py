@@ -89,8 +89,7 @@ def the_page_lists_exactly_the_metrics():
 
 def each_alarm_has_a_run_book():
     alarms = {rule["alert"] for rule in rules()}
-    # The alarms of infra/alarms.yaml repeat those of template.yaml, under the logical ids that its existing stacks have.
-    for path in {ROOT / "template.yaml", *ROOT.glob("infra/*.yaml")} - {ROOT / "infra/alarms.yaml"}:
+    for path in {ROOT / "template.yaml", *ROOT.glob("infra/*.yaml")}:
         resources = yaml.load(path.read_text(), yaml.BaseLoader)["Resources"]
         alarms |= {name for name, resource in resources.items() if resource["Type"] == "AWS::CloudWatch::Alarm"}
     books = re.findall(r"^### (\w+Alarm)$", (ROOT / "docs/operate/run-books.md").read_text(), re.M)

@@ -11,12 +11,12 @@ from xml.etree import ElementTree
 
 import pytest
 
-from released.semver import LAST_RELEASE
 from runner import processes
 from runner.checkout import has_git
 from runner.places import ROOT, TARGET, VENV
 
 pytestmark = [pytest.mark.long, pytest.mark.needs("git-checkout", "curl", "helm", "python-install")]
+LAST_RELEASE = "8aaf0e44"
 NO_TEST_SELECTED = 5
 
 

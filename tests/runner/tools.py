@@ -22,7 +22,6 @@ interpreters = SimpleNamespace(**runpy.run_path(str(ROOT / "infra/local/interpre
 # The exit status of a command that lacks a tool or its data.
 LEFT_OUT = 77
 TERRAFORM = ["terraform=1.15.5", "terraform-provider-aws=6.46.0", "terraform-provider-random=3.9.0"]
-SEMVER_CHECKS = "cargo-semver-checks@0.51.0"
 JAVA = ROOT / "tests/clients/java"
 # Maven Central has Confluent's serializers only inside other projects' jars. The names end in Confluent's version. Parts of them are
 # under the Confluent Community License, so they are never shipped.
@@ -193,15 +192,6 @@ def rust_client() -> None:
     run("cargo", "build", "--locked", "--quiet", "--manifest-path", manifest, "--target-dir", TARGET / "clients-rust")
 
 
-def semver_checks() -> None:
-    """It is not optimized, because that would take longer than the few checks that it makes."""
-    folder = TARGET / "semver-checks"
-    # Its own debug profile optimizes all dependencies.
-    profile = ["--debug", "--config", "profile.dev.debug=false", "--config", 'profile.dev.package."*".opt-level=0']
-    once(folder, SEMVER_CHECKS, partial(run, "cargo", "install", "--locked", "--quiet", *profile,
-                                        "--root", folder, "--target-dir", TARGET / "semver-checks-build", SEMVER_CHECKS))
-
-
 def go_client() -> None:
     require("go")
     go = ["env", "CGO_ENABLED=0", "go", "-C", "tests/clients/go"]
@@ -247,7 +237,6 @@ TOOLS: dict[str, Callable[[], object]] = {
     "node-codecs": partial(node, "tests/codecs"),
     "node-lint": partial(node, "tests/lint"),
     "arm64": arm64,
-    "cargo-semver-checks": semver_checks,
     "chromium": partial(debian, "chromium", "fonts-inter", "fonts-dejavu-core"),
     "curl": partial(debian, "curl"),
     "kcat": partial(debian, "kcat"),

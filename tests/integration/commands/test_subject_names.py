@@ -6,7 +6,6 @@ from urllib.parse import unquote
 
 import pytest
 
-from released.surface import commands
 from serve.http_client import Http
 from serve.process import binary
 from serve.stub import forward
@@ -29,10 +28,21 @@ EXEMPT = {"import"}
 CONTEXTS = ("", ":.dev:", ":.team:")
 
 
+def help_texts(*words):
+    """Yields the name and the help of the command `words`, and of each command below it."""
+    text = subprocess.check_output([binary(), *words, "--help"], text=True, env={})
+    yield " ".join(words), text
+
+    listed = re.search(r"^Commands:\n(.*?)\n\n", text, re.M | re.S)
+    groups = re.search(r"^More commands.*?\n(.*?)\n\n", text, re.M | re.S)
+    grouped = re.findall(r" ([a-z][\w-]*)", groups[1] if groups else "")
+    for command in re.findall(r"^  ([a-z][\w-]*)", listed[1] if listed else "", re.M) + grouped:
+        if command != "help":
+            yield from help_texts(*words, command)
+
+
 def test_the_lists_have_every_command_that_takes_a_subject():
-    names = [line.split()[2:] for line in commands(binary()) if line.startswith("command ")]
-    helps = {" ".join(name): subprocess.check_output([binary(), *name, "--help"], text=True, env={}) for name in names}
-    taking = {name for name, text in helps.items() if re.search(r"[<\[](SUBJECT|SOURCE|OLD)[]>[]", text)}
+    taking = {name for name, text in help_texts() if re.search(r"[<\[](SUBJECT|SOURCE|OLD)[]>[]", text)}
     assert {name for name in taking if not any(line.startswith(f"{name} ") for line in READS + WITH_FILES + CHANGES)} == EXEMPT
 
 
