@@ -33,6 +33,9 @@ FRONTS = ["function URL", "load balancer", "REST API"]
 # Besides the first row of each operation, and those of the example.
 VARIANTS = {"register a content known elsewhere", "register with a reference", "register in chunks", "read chunks by id",
             "import the first version", "delete a version permanently", "delete a subject permanently"}
+# The page has only these operations. The others are printed.
+ON_THE_PAGE = {"register the first version", "register the next version", "register again", "register in chunks", "delete a version",
+               "check against all versions", "read the latest version", "list subjects", "read a schema by id", "search"}
 
 
 def per_million(row, log_bytes=LOG_BYTES):
@@ -107,10 +110,11 @@ def main():
     large = [[row["name"], row["rounds"], math.ceil(row["reads"]), math.ceil(row["writes"]), *per_million(row)]
              for row in measured if "service_api" in row]
     head = ["operation", "round trips", "read units", "write units", "bytes", *FRONTS]
+    shown = [line for line in operations(rows) if line[0] in ON_THE_PAGE]
     tables = (table("A large Protobuf file: dollars for a million cold requests", head[:4] + FRONTS, large)
-              + example(rows) + kept_answers(rows) + table("Dollars for a million cold requests", head, operations(rows))
+              + example(rows) + kept_answers(rows) + table("Dollars for a million cold requests", head, shown)
               + table("Prices", ["for", "dollars"], [[row["for"], row["dollars"]] for row in PRICE_LIST]))
-    print(tables)
+    print(tables + table("Every operation", head, operations(rows)))
     prose, written = PAGE.read_text().split(MARK)
     if os.environ.get("REGISTRAR_WRITE_COST"):
         PAGE.write_text(prose + MARK + tables)

@@ -1,13 +1,15 @@
-"""The table of configurable limits repeats defaults of the settings reference, which is generated from the program."""
+"""The table of configurable limits names settings, whose defaults stand only in the generated settings reference."""
 import re
 
 from serve.paths import ROOT
 
 
-def test_each_limit_shows_the_default_of_its_setting():
-    section = (ROOT / "docs/reference/limits.md").read_text().partition("## Configurable limits")[2].partition("\n## ")[0]
-    shown = dict(re.findall(r"^\| `(\w+)` \|[^|]*\| ([\d,]+) \|", section, re.M))
-    defaults = dict(re.findall(r"^\| `REGISTRAR_(\w+)` \|[^|]*\| `(\d+)` \|", (ROOT / "docs/reference/settings.md").read_text(), re.M))
+def section(page, heading):
+    return (ROOT / page).read_text().partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
 
-    assert shown and len(shown) == section.count("\n| `")
-    assert shown == {name: f"{int(defaults[name]):,}" for name in shown}
+
+def test_each_limit_is_a_setting_with_a_default():
+    shown = set(re.findall(r"`([A-Z_]+)`", section("docs/reference/limits.md", "Configurable limits"))) - {"REGISTRAR_"}
+    declared = set(re.findall(r"^\| `REGISTRAR_(\w+)` \|[^|]*\| `\d+` \|", section("docs/reference/settings.md", "Limits"), re.M))
+
+    assert shown and shown <= declared

@@ -1,11 +1,11 @@
-"""Claims of docs/how-it-works and docs/reference that need more preparation than their pages show."""
+"""What the pages on schemas claim in their text, where that needs more preparation than the pages show."""
 import json
 
 from docs.sessions import fits, play, start_of
 from serve.paths import ROOT
 
 SERVER = ["registrar serve --in-memory &", "export SCHEMA_REGISTRY_URL=http://127.0.0.1:8081"]
-SHOP = start_of(ROOT / "docs/how-it-works/checks.md")
+SHOP = start_of(ROOT / "docs/guides/evolve.md")
 
 
 def last_output(commands):
