@@ -32,7 +32,7 @@ Parameters:
   SecretArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\w/+=.@-]+(,(?!$)|$))*',
     Description: "Each secretArn and clientSecretArn of Issuers, separated by commas. The functions may read these secrets." }
   RequireApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Whether a new version needs a caller who may approve drafts: docs/guides/drafts.md." }
+    Description: "Whether a new version needs a caller who may approve drafts: docs/guides/versions.md." }
   SelfApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether the author of a draft may approve it." }
   OldClients: { Type: String, Default: "false", AllowedValues: ["false", "true"],
@@ -74,7 +74,7 @@ Parameters:
   DetailedMetrics: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Metrics for each path and method, which CloudWatch charges for." }
   Usage: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Whether the last day on which each principal fetched each schema id is stored: docs/guides/version-states.md." }
+    Description: "Whether the last day on which each principal fetched each schema id is stored: docs/guides/versions.md." }
   StoreRefusals: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether refused registrations and lookups are stored for seven days: docs/guides/troubleshooting.md." }
   Search: { Type: String, Default: "true", AllowedValues: ["true", "false"],

@@ -8,7 +8,7 @@ const CREDENTIALS_HELP: &str = "Credentials come from a profile, or from the fir
   REGISTRAR_API_KEY, SCHEMA_REGISTRY_BEARER_AUTH_TOKEN: a key or a token
   SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO: USER:PASSWORD
 HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY name a proxy, in upper or lower case.
-docs/reference/command-line.md describes profiles, OAuth, client certificates and SigV4.";
+docs/guides/command-line.md describes profiles, OAuth, client certificates and SigV4.";
 
 const EVERYDAY: [&str; 13] = [
     "serve", "register", "get", "subjects", "search", "init", "check", "lint", "push", "why", "decode", "import",

@@ -305,7 +305,7 @@ variable "store_refusals" {
 }
 
 variable "usage" {
-  description = "Whether the last day on which each principal fetched each schema id is stored: docs/guides/version-states.md."
+  description = "Whether the last day on which each principal fetched each schema id is stored: docs/guides/versions.md."
   type        = bool
   default     = false
 }

@@ -76,7 +76,7 @@ def test_both_programs_send_their_key(serve, tmp_path):
 def test_the_tutorial_and_the_guides_copy_the_shop_in_the_same_way():
     assert command_of(steps_of(ROOT / "docs/start/tutorial.md")[0]) == START[0]
     assert START[-1] == "registrar push"
-    assert start_of(ROOT / "docs/guides/drafts.md") == START[:1]
+    assert start_of(ROOT / "docs/guides/versions.md") == START[:1]
     assert start_of(EXAMPLE) == []
 
 

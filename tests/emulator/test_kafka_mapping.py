@@ -1,4 +1,4 @@
-"""The example of docs/guides/lambda-kafka.md against botocore's model of Lambda. No emulator has Lambda's poller."""
+"""The example of docs/guides/tools.md against botocore's model of Lambda. No emulator has Lambda's poller."""
 import json
 import re
 
@@ -22,7 +22,7 @@ def check_texts(value, shape):
 
 
 def test_the_example_is_a_valid_event_source_mapping():
-    (example,) = re.findall(r"^```json\n(.*?)^```", (ROOT / "docs/guides/lambda-kafka.md").read_text(), re.S | re.M)
+    (example,) = re.findall(r"^```json\n(.*?)^```", (ROOT / "docs/guides/tools.md").read_text(), re.S | re.M)
     example = json.loads(example)
     shape = botocore.session.get_session().get_service_model("lambda").operation_model("CreateEventSourceMapping").input_shape
     validate_parameters(example, shape)

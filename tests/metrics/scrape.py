@@ -82,7 +82,7 @@ def each_metric_and_label_of_a_query_exists():
 
 def the_page_lists_exactly_the_metrics():
     names = {re.sub(r"^(registrar_.*)_(bucket|sum|count)$", r"\1", sample.name) for sample in samples()}
-    pages = (ROOT / "docs/reference/metrics.md").read_text() + (ROOT / "docs/reference/monitoring.md").read_text()
+    pages = (ROOT / "docs/reference/metrics.md").read_text() + (ROOT / "docs/operate/monitoring.md").read_text()
     listed = re.findall(r"^\| `((?:registrar|kafka)_\w+)`", pages, re.M)
     checks.equal(set(listed) ^ (names | NOT_SCRAPED.keys() - {"up"}), set(), "the manual has each metric")
 

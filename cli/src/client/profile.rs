@@ -145,7 +145,7 @@ impl Profile {
         for (key, value) in table {
             let setting = key
                 .parse()
-                .map_err(|_| format!("{name}.{key} is not a setting; docs/reference/command-line.md lists them"))?;
+                .map_err(|_| format!("{name}.{key} is not a setting; docs/guides/command-line.md lists them"))?;
             let value = match value {
                 toml::Value::String(path) if key.ends_with("_file") => {
                     let path =

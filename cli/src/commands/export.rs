@@ -1,4 +1,4 @@
-//! `registrar export`: writes a registry's schemas and settings to a file or a folder (`docs/guides/export.md`).
+//! `registrar export`: writes a registry's schemas and settings to a file or a folder (`docs/operate/backup-restore.md`).
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,4 @@
-//! Which subject and version a name on the command line means (`docs/how-it-works/scopes.md`).
+//! Which subject and version a name on the command line means (`docs/guides/contexts.md`).
 
 use super::names::{SubjectArgument, SubjectName, VersionName, parse_version};
 use crate::failure::{Exit, Failure};

@@ -1,5 +1,5 @@
 //! Converts a schema to the JSON values that content rules in CEL and JSON Schema are applied to
-//! (`docs/reference/content-rules.md`, "The outline").
+//! (`docs/guides/content-rules.md`, "The outline").
 
 use crate::view::{Entry, SchemaView};
 use crate::violation::Undecided;

@@ -129,7 +129,7 @@ impl<'a> VersionSelector<'a> {
 }
 
 /// Returns whether a compatibility check at `level` includes disabled versions, as the transitive levels do
-/// (`docs/guides/version-states.md`).
+/// (`docs/guides/versions.md`).
 pub fn regards_disabled(level: Level) -> bool {
     level.is_transitive()
 }

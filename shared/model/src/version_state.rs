@@ -1,4 +1,4 @@
-//! The states of a version (`docs/guides/version-states.md`).
+//! The states of a version (`docs/guides/versions.md`).
 
 use strum::VariantArray;
 

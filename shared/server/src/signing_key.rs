@@ -1,4 +1,4 @@
-//! The key that signs the sessions of the web UI (`docs/reference/authentication.md`, "The signing key").
+//! The key that signs the sessions of the web UI (`docs/security/authentication.md`, "The signing key").
 
 use crate::place::DataLocation;
 use futures_util::future::BoxFuture;

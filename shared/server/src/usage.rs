@@ -1,5 +1,5 @@
 //! Background tasks of `serve` that store which clients have fetched which schemas, and which requests were refused
-//! (`docs/guides/version-states.md`).
+//! (`docs/guides/versions.md`).
 
 use registrar_http::HttpService;
 use std::time::Duration;

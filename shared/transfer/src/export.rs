@@ -1,4 +1,4 @@
-//! Exports a registry to a single file (a bundle) or to a folder (`docs/guides/export.md`).
+//! Exports a registry to a single file (a bundle) or to a folder (`docs/operate/backup-restore.md`).
 
 use crate::api::Api;
 use crate::entries::EntryKind;

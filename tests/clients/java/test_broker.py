@@ -89,7 +89,7 @@ def test_flink_sql_reads_and_writes_with_the_settings_of_the_guide(broker, regis
     context = SerializationContext("raw", MessageField.VALUE)
     write, read = avro(client_of(registry), {"id": "string", "note": "string"})
     produce(broker, "raw", [(None, write(NEW, context))])
-    shown = re.search(r"## Flink\n.*?```sql\n(.*?)```", (ROOT / "docs/guides/clients.md").read_text(), re.S)[1]
+    shown = re.search(r"## Flink\n.*?```sql\n(.*?)```", (ROOT / "docs/guides/tools.md").read_text(), re.S)[1]
     settings = shown.replace("http://registrar:8081", registry[0]).replace("ID:SECRET", registry[1])
     kafka = (f"'connector' = 'kafka', 'properties.bootstrap.servers' = '{broker}', 'scan.startup.mode' = 'earliest-offset', "
              "'scan.bounded.mode' = 'latest-offset'")
@@ -102,7 +102,7 @@ def test_the_dump_command_of_the_guide_is_imported_with_its_stderr(broker, tmp_p
     lines = (HERE / "schemas.dump").read_text().splitlines()
     records = [line.split("|", 1) for line in lines]
     produce(broker, "_schemas", [(key, None if value == "null" else value) for key, value in records])
-    shown = re.search(r"^kafka-console-consumer (.*?) > schemas.dump", (ROOT / "docs/guides/migrate.md").read_text(), re.S | re.M)[1]
+    shown = re.search(r"^kafka-console-consumer (.*?) > schemas.dump", (ROOT / "docs/reference/import-sources.md").read_text(), re.S | re.M)[1]
     words = shlex.split(shown.replace("\\\n", "").replace("kafka:9092", broker))
     with (tmp_path / "schemas.dump").open("w") as dump:
         consumer = java("broker", "org.apache.kafka.tools.consumer.ConsoleConsumer", *words)

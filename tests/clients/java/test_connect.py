@@ -46,7 +46,7 @@ def database():
 
 
 def converters(url, user_info):
-    shown = re.search(r"```properties\n(value\.converter=.*?)```", (ROOT / "docs/guides/clients.md").read_text(), re.S)[1]
+    shown = re.search(r"```properties\n(value\.converter=.*?)```", (ROOT / "docs/guides/tools.md").read_text(), re.S)[1]
     values = shown.replace("http://registrar:8081", url).replace("ID:SECRET", user_info)
     return values + values.replace("value.converter", "key.converter")
 

@@ -1,4 +1,4 @@
-"""What each client does when the gateway refuses one fetch. The expected results are the table in docs/reference/clients.md."""
+"""What each client does when the gateway refuses one fetch. The expected results are the table in docs/guides/clients.md."""
 import re
 import subprocess
 
@@ -24,7 +24,7 @@ TEXTS = {("Java 7.7.0", 429): "InvalidConfigurationException", ("Java 7.7.0", 50
 
 def documented():
     """Returns the statuses that are retried and the setting, by client."""
-    section = (ROOT / "docs/reference/clients.md").read_text().split("## Which clients retry\n")[1].split("\n## ")[0]
+    section = (ROOT / "docs/guides/clients.md").read_text().split("## Which clients retry\n")[1].split("\n## ")[0]
     _, *rows = re.findall(r"^\| (.*?) \| (.*?) \|(.*)\|$", section.replace("`", ""), re.M)
     return {client: (statuses, setting.strip()) for clients, statuses, setting in rows for client in clients.split(", ")}
 

@@ -1,4 +1,4 @@
-"""A consumer starts with two URLs while the table behind the first is down: docs/reference/clients.md, "Several URLs".
+"""A consumer starts with two URLs while the table behind the first is down: docs/guides/clients.md, "Several URLs".
 
 Both registrars use one table of moto, so replication is not tested. The message comes from no broker.
 """
@@ -75,6 +75,6 @@ def test_an_older_client_moves_on_only_when_the_connection_fails(regions, client
 
 
 def test_the_manual_names_these_clients():
-    section = (ROOT / "docs/reference/clients.md").read_text().replace("`", "").split("## Several URLs\n")[1]
+    section = (ROOT / "docs/guides/clients.md").read_text().replace("`", "").split("## Several URLs\n")[1]
     assert f"| {', '.join(MOVE_ON)} | yes" in section
     assert f"| {', '.join(STAY)} | **no**" in section

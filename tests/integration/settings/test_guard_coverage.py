@@ -124,7 +124,7 @@ def test_a_pattern_counts_the_subjects_that_are_refused_or_copied(serve, registr
 
 
 def documented_forms():
-    section = (ROOT / "docs/reference/subjects.md").read_text().partition("## Patterns")[2]
+    section = (ROOT / "docs/guides/search.md").read_text().partition("## Patterns")[2]
     first_table = next(paragraph for paragraph in section.split("\n\n") if paragraph.startswith("|"))
     rows = [[cell.strip().replace("`", "") for cell in line.split("|")[1:-1]] for line in first_table.splitlines() if line.startswith("| `")]
     assert rows

@@ -4,7 +4,7 @@ use crate::{Call, calls};
 use registrar_api::ContentRule;
 use registrar_model::{ExporterPattern, Subject, SubjectGlob};
 
-/// Where a pattern of subject names is used, which decides how it is matched (`docs/reference/subjects.md`).
+/// Where a pattern of subject names is used, which decides how it is matched (`docs/guides/search.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PatternPlace {
     /// The pattern of subject names belongs to a content rule, or is a command's filter.

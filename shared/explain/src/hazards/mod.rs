@@ -1,4 +1,4 @@
-//! Mistakes that no compatibility level sees (`docs/guides/data-loss.md`): tags and rules that do not fit the schema,
+//! Mistakes that no compatibility level sees (`docs/guides/evolve.md`): tags and rules that do not fit the schema,
 //! and changes that harm a Kafka topic although every record stays readable.
 //!
 //! For example, suppose that the metadata marks `hotel.Guest.passport` with the tag `PII`, and a rule encrypts that tag.

@@ -1,4 +1,4 @@
-//! The headers of a response about a version that is deprecated or disabled (`docs/guides/version-states.md`).
+//! The headers of a response about a version that is deprecated or disabled (`docs/guides/versions.md`).
 
 use super::response_headers::add;
 use http::header::WARNING;

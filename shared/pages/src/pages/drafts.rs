@@ -1,5 +1,5 @@
 //! The pages for drafts, which are schemas that wait for approval: the reviewer's list, a subject's list, and the page
-//! that approves or discards one (`docs/guides/drafts.md`).
+//! that approves or discards one (`docs/guides/versions.md`).
 
 use super::{difference, explained, register};
 use crate::address::{Address, PageName};

@@ -1,4 +1,4 @@
-//! The page that undeletes soft-deleted versions (`docs/guides/version-states.md`).
+//! The page that undeletes soft-deleted versions (`docs/guides/versions.md`).
 
 use crate::address::PageName;
 use crate::api::name_of;

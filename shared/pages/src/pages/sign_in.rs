@@ -109,7 +109,7 @@ pub(crate) fn sign_out(page: &Page<'_>) -> PageResult {
 
 /// Adds the cookie of a new session for `ui_user` to the response. Earlier CSRF tokens are not valid in that session.
 /// No server remembers sessions, so a copy of the old cookie stays valid until it expires
-/// (`docs/reference/authentication.md`, "Sessions of the web UI").
+/// (`docs/security/authentication.md`, "Sessions of the web UI").
 pub(crate) fn begin_session(page: &Page<'_>, ui_user: UiUser, mut response: Response<Bytes>) -> PageResult {
     response.headers_mut().append(SET_COOKIE, page.signer.write(Cookie::Session, &Session::new(ui_user)?)?);
     Ok(response)

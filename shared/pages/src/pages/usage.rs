@@ -1,5 +1,5 @@
 //! Renders when a version was last fetched, on its page and as a warning before a delete
-//! (`docs/guides/version-states.md`).
+//! (`docs/guides/versions.md`).
 
 use crate::error::PageError;
 use crate::html::time::day;

@@ -1,4 +1,4 @@
-//! Drafts: schemas that wait for approval (`docs/guides/drafts.md`). `registering/approve.rs` makes a version of one.
+//! Drafts: schemas that wait for approval (`docs/guides/versions.md`). `registering/approve.rs` makes a version of one.
 
 mod change;
 mod error;

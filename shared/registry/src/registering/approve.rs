@@ -1,5 +1,5 @@
 //! Approves a draft, a schema that waits for approval. That is an ordinary registration whose transaction also removes
-//! the draft (`docs/guides/drafts.md`).
+//! the draft (`docs/guides/versions.md`).
 
 use super::prepared_schema::stored_references;
 use super::retry_state::RetryState;

@@ -1,5 +1,5 @@
 //! Finds and logs the ways in which a new, compatible version can lose or misread data of the version before it
-//! (`docs/guides/data-loss.md`).
+//! (`docs/guides/evolve.md`).
 //!
 //! The search uses the version that the compatibility check has read, so it makes no table call. It has a budget of its
 //! own, so no verdict depends on it.

@@ -1,4 +1,4 @@
-//! Undeletes a soft-deleted version (`docs/guides/version-states.md`). It keeps its number, id and state, and is
+//! Undeletes a soft-deleted version (`docs/guides/versions.md`). It keeps its number, id and state, and is
 //! checked like a registration: against the mode, its references and the live versions.
 
 use super::prepared_schema::stored_references;

@@ -1,4 +1,4 @@
-//! Version states: a version is enabled, deprecated or disabled (`docs/guides/version-states.md`). This module reads
+//! Version states: a version is enabled, deprecated or disabled (`docs/guides/versions.md`). This module reads
 //! and changes them, refuses uses of disabled versions, and summarizes a subject. Undeleting a version is in
 //! `registering`, since it takes the steps of a registration.
 

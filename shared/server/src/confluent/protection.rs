@@ -34,8 +34,8 @@ const REPLACEMENTS: &[(&[&str], &str)] = &[
     ),
     (&["encoder.secret", "encoder.old.secret"], "use REGISTRAR_KEY_FILE (docs/security/metadata-encryption.md)"),
     (&["dos.", "rate.limit", "connection.limit"], "use REGISTRAR_REQUESTS_PER_SECOND and REGISTRAR_MAX_CONNECTIONS"),
-    (&["csrf", "reject.options"], "only web pages of REGISTRAR_ALLOWED_ORIGINS may write (docs/reference/server.md)"),
-    (&["nosniff"], "use REGISTRAR_RESPONSE_HEADERS (docs/reference/server.md)"),
+    (&["csrf", "reject.options"], "only web pages of REGISTRAR_ALLOWED_ORIGINS may write (docs/operate/serve.md)"),
+    (&["nosniff"], "use REGISTRAR_RESPONSE_HEADERS (docs/operate/serve.md)"),
     (&["proxy.protocol"], "use REGISTRAR_FORWARDERS (docs/security/authentication.md)"),
 ];
 

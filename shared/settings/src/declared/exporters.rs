@@ -1,5 +1,5 @@
 //! Declares the settings of exporters (`docs/guides/exporters.md`), and those that record schema fetches
-//! (`docs/guides/version-states.md`) and refused requests.
+//! (`docs/guides/versions.md`) and refused requests.
 
 use crate::kinds::{Boolean, Text};
 use crate::setting::settings;

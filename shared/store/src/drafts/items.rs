@@ -1,5 +1,5 @@
 //! The stored form of a subject's drafts, which are proposed schemas that are not versions yet
-//! (`docs/guides/drafts.md`). One item lists the drafts, and each draft has another item with its schema.
+//! (`docs/guides/versions.md`). One item lists the drafts, and each draft has another item with its schema.
 //!
 //! A draft never changes, and its number is never given again. So the list alone decides whether a draft exists.
 

@@ -1,5 +1,5 @@
 //! Stores drafts: schemas that are proposed for a subject, and become versions when they are approved
-//! (`docs/guides/drafts.md`).
+//! (`docs/guides/versions.md`).
 
 pub(crate) mod codec;
 pub(crate) mod index;

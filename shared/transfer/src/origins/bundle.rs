@@ -1,4 +1,4 @@
-//! Writes and reads a bundle, the export of a registry as one JSON Lines file. `docs/guides/export.md` has the format.
+//! Writes and reads a bundle, the export of a registry as one JSON Lines file. `docs/operate/backup-restore.md` has the format.
 
 use super::dump_lines::quoted;
 use super::signature::{self, SigningKey};

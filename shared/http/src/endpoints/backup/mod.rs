@@ -1,4 +1,4 @@
-//! The calls that `registrar export` and `registrar import` need beyond the ordinary ones (`docs/guides/export.md`).
+//! The calls that `registrar export` and `registrar import` need beyond the ordinary ones (`docs/operate/backup-restore.md`).
 
 mod ids;
 pub(crate) mod inventory;

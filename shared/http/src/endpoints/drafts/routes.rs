@@ -1,5 +1,5 @@
 //! The routes that list, create, read, discard and approve drafts (schemas that wait for approval). They are not in
-//! Confluent's API (`docs/guides/drafts.md`).
+//! Confluent's API (`docs/guides/versions.md`).
 
 use super::bodies::{show_created, show_draft, show_entry};
 use crate::Limits;

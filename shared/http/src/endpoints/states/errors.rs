@@ -1,5 +1,5 @@
 //! Maps the errors about a version's state (enabled, deprecated or disabled) to error codes
-//! (`docs/guides/version-states.md`).
+//! (`docs/guides/versions.md`).
 
 use registrar_api::ErrorCode;
 use registrar_registry::DisabledUse;

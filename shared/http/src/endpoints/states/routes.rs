@@ -1,5 +1,5 @@
 //! The routes that read and set a version's state (enabled, deprecated or disabled), undelete a version, and summarize
-//! a subject. They are not in Confluent's API (`docs/guides/version-states.md`).
+//! a subject. They are not in Confluent's API (`docs/guides/versions.md`).
 
 use super::bodies::{STATE_REQUEST, read, show_state, show_summary};
 use crate::protocol::conditions::{IF_ID, IF_MODE};
