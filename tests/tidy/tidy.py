@@ -266,13 +266,13 @@ def check_one_build() -> None:
 
 
 def check_dependencies_are_explained(meta):
-    architecture = text_of("docs/internals/architecture.md") if (ROOT / "docs/internals/architecture.md").exists() else ""
+    page = text_of("docs/internals/dependencies.md") if (ROOT / "docs/internals/dependencies.md").exists() else ""
     members = set(meta["workspace_members"])
     ours = {package["name"] for package in meta["packages"] if package["id"] in members}
     used = {d["name"] for p in meta["packages"] if p["id"] in members for d in p["dependencies"]} - ours
     for name in sorted(used):
-        if "`%s`" % name not in architecture:
-            problem("docs/internals/architecture.md", "does not say what `%s` is for" % name)
+        if "`%s`" % name not in page:
+            problem("docs/internals/dependencies.md", "does not say what `%s` is for" % name)
 
 
 # The files with error texts, and strings in them that are not error texts.

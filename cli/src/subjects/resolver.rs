@@ -1,4 +1,8 @@
 //! Which subject and version a name on the command line means (`docs/guides/contexts.md`).
+//!
+//! A command takes a subject's name as a `SubjectArgument`, and leaves the choice of its context to `SubjectResolver`.
+//! A user who has explicitly chosen the default context must not get a subject of another one. The API client is then
+//! told to ignore a context in the registry's URL, and to reject responses from other contexts.
 
 use super::names::{SubjectArgument, SubjectName, VersionName, parse_version};
 use crate::failure::{Exit, Failure};

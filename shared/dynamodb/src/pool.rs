@@ -1,5 +1,10 @@
 //! The pool of HTTP connections to DynamoDB, and what happens when idle ones have died
 //! (`docs/internals/storage.md#calls-of-the-table`).
+//!
+//! Lambda, NAT gateways and load balancers drop idle connections silently, and those die together. So a connection
+//! error, or silence on all connections, replaces the whole pool, unless another call has had a response since the
+//! failed one was sent. A read that is silent while later calls get responses is sent again. A write is repeated only
+//! when its attempt times out.
 
 use crate::CaCertificates;
 use aws_sdk_dynamodb::config::AsyncSleep;

@@ -4,6 +4,8 @@
 //! refuse calls that come through the proxy. A laptop in a company has only the proxy. So calls try both routes in this
 //! order, until the table has responded on one. The process then keeps that route, and a later failure is an outage
 //! like any other.
+//!
+//! A call is repeated on the other route only if it was certainly not sent on the first, so that no call is made twice.
 
 use aws_smithy_runtime_api::client::http::{HttpConnector, HttpConnectorFuture, SharedHttpConnector};
 use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};

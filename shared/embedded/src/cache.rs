@@ -1,5 +1,9 @@
 //! A cache in memory of the embedded table's items, and the rules that keep it from returning stale data. It relies on
 //! this process being the only writer.
+//!
+//! The cache counts the writes that are running, and those that have ended (the *generation*), for each of 4,096 groups
+//! of partitions. So a write also briefly keeps unrelated items out. A write must therefore always end, and continues
+//! as a task of its own if its request is cancelled.
 
 use crate::lock;
 use registrar_store::table::{Change, Item, PrimaryKey, Range, Write};
@@ -20,14 +24,17 @@ const LARGEST_ITEM: usize = 64 << 10;
 /// (`docs/internals/embedded.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CacheRule {
-    /// The items that a transaction writes are removed from the cache before it commits.
+    /// The items that a transaction writes are removed from the cache before it commits. Without it, the old item is
+    /// returned after the write.
     RemoveKeys,
     /// Before a transaction commits, the cached first and last items are removed for each range of keys that contains a
-    /// key which it writes.
+    /// key which it writes. Without it, an id names a version that is gone, or none.
     RemoveRanges,
-    /// While a transaction commits, nothing from the partitions that it writes is added to the cache.
+    /// While a transaction commits, nothing from the partitions that it writes is added to the cache. Without it, a
+    /// reader puts the old item back before the commit.
     Bar,
-    /// The result of a read is not cached if a write to its partition has ended since that read began.
+    /// The result of a read is not cached if a write to its partition has ended since that read began. Without it, a
+    /// slow reader puts the old item back after the commit.
     Generation,
 }
 

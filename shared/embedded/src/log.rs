@@ -4,6 +4,11 @@
 //! off. But each transaction is synced before the next begins, so a whole transaction behind that frame proves that
 //! acknowledged writes are damaged. So does the log's index, the `-shm` file, if it counts more frames than the log
 //! has: `SQLite` updates it only after the sync.
+//!
+//! `SQLite` overwrites its log in place, so after a power cut, a half-written frame can still have the "end of
+//! transaction" flag of an older one. The check therefore trusts that flag only if it certainly belongs to the new
+//! frame. If there is no log at all, the lock file decides, because the index can outlive a log that was copied into
+//! the database.
 
 use crate::stamp::Stamp;
 use std::fs::File;

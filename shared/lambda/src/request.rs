@@ -1,7 +1,7 @@
 //! Builds the HTTP request that the client sent from a Lambda event, with its path and query still percent-encoded.
 //!
 //! The conversion of `lambda_http` is not used, because it drops parts of an event that our checks need, and panics on
-//! input that it does not expect (`docs/internals/architecture.md#lambda_http`).
+//! input that it does not expect (`docs/internals/dependencies.md#lambda_http`).
 
 use crate::EventConfig;
 use crate::event::{Error, Event, EventSource, Query};

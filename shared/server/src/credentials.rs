@@ -2,6 +2,9 @@
 //!
 //! Each call is signed with the last credentials, also after their expiry, because AWS may still accept them while
 //! their source is down. If the table refuses them, the task renews them ahead of its schedule.
+//!
+//! Each renewal builds the SDK's credential chain anew, because an existing chain would not notice that a credentials
+//! file has changed. A Lambda function needs no such task, because its credentials never change.
 
 use aws_credential_types::Credentials;
 use aws_credential_types::provider::error::CredentialsError;

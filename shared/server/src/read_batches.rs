@@ -3,6 +3,10 @@
 //!
 //! A batch is closed before it is sent, so each read still sees every write that ended before it began. A batch shares
 //! only success: a read that it does not serve soon is sent by itself, and no request gets another's error.
+//!
+//! A call to DynamoDB costs far more CPU time than one more key within a call. The queue, the retries and the circuit
+//! breaker still treat the reads of a batch as separate calls. A slow batch is not cancelled, and has at least two
+//! reads, so there can briefly be half as many calls again as the queue has slots.
 
 use registrar_store::table::{
     Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,

@@ -1,5 +1,9 @@
 //! Finds the subjects and contexts that a setting or a name pattern currently applies to. The commands and the web UI
 //! only print these values.
+//!
+//! Each result comes from the code that enforces the setting, so that the two cannot disagree: for modes and levels
+//! from the server's inventory, and for patterns from the types of `registrar-model`. If something cannot be read, the
+//! result says that it is unknown.
 
 mod freeze;
 mod patterns;

@@ -1,5 +1,7 @@
 //! Decides which encryption rules of a data contract clients really run. It needs no schema, so it also works on a
 //! configuration.
+//!
+//! No other code decides which encryption rules clients run.
 
 use registrar_model::{EnableAt, JavaString, Rule, RuleKind, RuleMode, RuleSet};
 use std::fmt;

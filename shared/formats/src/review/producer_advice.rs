@@ -3,6 +3,8 @@
 //!
 //! A producer is safe if it looks up the schema that it was built from. `use.latest.version` and `use.schema.id` let it
 //! write under the id of another one, so they are named only together with their danger.
+//!
+//! A producer that follows new advice must stay safe after someone registers the subject's next version.
 
 use crate::SchemaType;
 use std::fmt;

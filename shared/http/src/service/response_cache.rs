@@ -3,6 +3,17 @@
 //!
 //! `run_with_cache` looks a response up after authentication, and confirms it with one read of the table. `serve` first
 //! tries `respond_from_cache`, which succeeds only if neither the response nor the caller needs such a read.
+//!
+//! Responses above 32 KB may take up to half of the response cache, and evict smaller ones to get that room. Smaller
+//! responses may fill all of it. Large responses are worth their room: without the cache, many clients that start
+//! together and fetch large schemas would exhaust the throughput of a new DynamoDB table.
+//!
+//! The response to a compatibility check is cached only when the same check comes a second time, unless the cache is
+//! still nearly empty. Otherwise CI builds, which check a new text each time, would evict the responses that
+//! serializers ask for.
+//!
+//! A cached response gets a compressed copy when a client that accepts gzip first asks for it. The copy takes room in
+//! the cache only from then on.
 
 mod entries;
 

@@ -1,5 +1,5 @@
 //! Shows each reason for not using the conversion of `lambda_http`. If an update of the crate makes a test fail, that
-//! reason has ended: revise `docs/internals/architecture.md#lambda_http`.
+//! reason has ended: revise `docs/internals/dependencies.md#lambda_http`.
 
 use lambda_http::{Request, RequestExt};
 use serde_json::{Value, json};

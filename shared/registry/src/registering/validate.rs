@@ -1,4 +1,7 @@
 //! The dry run of a registration. It is the registration itself, without the commit, so the two cannot disagree.
+//!
+//! Check a new reason to refuse a registration before the commit. If it can be checked only during the commit, add the
+//! same check to `dry_run_commit`.
 
 use super::PendingWrites;
 use super::reads::RegistrationReads;

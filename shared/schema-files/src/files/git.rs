@@ -379,7 +379,8 @@ fn git(folder: &Path, arguments: &[&str]) -> Result<String, Failure> {
 
 /// Builds a Git command that runs in `folder`, without the environment variables and user settings that are known to
 /// disturb its output. Only single variables and settings are overridden, so that `safe.directory`, credentials and
-/// object directories keep working.
+/// object directories keep working. Every Git process starts here, because a disturbed output could hide an older
+/// version of a schema.
 fn command(folder: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new("git");
     command.current_dir(folder);

@@ -1,4 +1,7 @@
 //! The command `pull`, which writes registered schemas and all that they refer to as files.
+//!
+//! After `pull` and `init`, a first `push` changes only the subjects that `pull` has named in a warning, and it never
+//! writes a level or policy that `pull` has recorded. `tests/integration/push/test_adoption.py` checks both.
 
 mod avro_references;
 mod destination;

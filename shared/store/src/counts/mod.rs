@@ -3,6 +3,18 @@
 //! A transaction that changes a total adds its change to one of 256 counters, chosen by its subject. So the totals stay
 //! exact if a process dies, and writers of different subjects rarely conflict. One more item, the base item, holds what
 //! the counters lack, such as data that is older than they are. No response about a schema depends on these totals.
+//!
+//! Two subjects with the same counter also check the same copy of the settings, so the counters cause no extra
+//! conflicts.
+//!
+//! A permanent delete of a subject is followed by a cleanup, called a sweep. If the process dies meanwhile, the sweep
+//! stays unfinished, and the table keeps a count of those too. `registrar upgrade` finishes them, and so does a server
+//! that starts with a writable data folder.
+//!
+//! A *recount* scans the table for the true totals, and writes the difference to the base item. `registrar upgrade`
+//! recounts a DynamoDB table. A server recounts a data folder at its start if the base item is missing or not marked as
+//! exact, as after a restore, or if release 0.1.0 has written counts. If another program writes to a folder's database,
+//! `SQLite` triggers remove the base item, so that the next start counts again.
 
 mod gauges;
 pub(crate) mod invariants;

@@ -3,6 +3,11 @@
 //!
 //! A semaphore would not do, because a slot must expire even if its holder is not polled. A request that waits for a
 //! thread for long computations is not polled, and the request that runs on that thread may need the slot.
+//!
+//! When all slots are taken, running requests make their calls first, so a request that is refused for overload has
+//! cost no work. Health checks, and requests that the cache can answer without a read, are not held back. The estimate
+//! of the wait needs a few hundred requests to settle, so at the start of an overload a request may wait its whole time
+//! for a 503.
 
 use super::lock;
 use crate::Runtime;

@@ -4,6 +4,10 @@
 //! The response cache's own invalidation is too coarse for that, since one change invalidates the responses of many
 //! subjects. So each [`Dependency`] has a [`ChangeCounter`], and each response has a [`ReadSet`] with the values that
 //! it saw. A counter lives exactly as long as a read set holds it, so none that matters is ever evicted.
+//!
+//! After a new version, only the responses that depend on the latest version are withheld during an outage. After a
+//! delete by another process, all responses about that subject are, because its head does not say which version was
+//! deleted. After a change of the policy, API keys are judged by the new policy.
 
 use super::lock;
 use crate::{Head, KeyId};

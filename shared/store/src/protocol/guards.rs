@@ -122,106 +122,143 @@ impl PlanName {
 /// or a write that must precede a change. Tests can switch each one off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 pub enum ProtocolStep {
-    /// Reads of the table are strongly consistent, except for a few whose results are verified in another way.
+    /// Reads of the table are strongly consistent, except for a few whose results are verified in another way. Without
+    /// it, a lagging replica still returns a deleted version.
     StrongRead,
     /// A transaction whose response was lost is sent again with the same idempotency token, so that it commits at most
-    /// once.
+    /// once. Without it, after a lost response the transaction is evaluated again, and the client is told that its own
+    /// write was another writer's.
     SameToken,
-    /// A write that raises a stored number to a given value, such as an id counter, never lowers it.
+    /// A write that raises a stored number to a given value, such as an id counter, never lowers it. Without it, an
+    /// import of a low id sets the counter back.
     OnlyUp,
     /// Before a request is refused because of a subject's state, that state is read again, and must be unchanged.
+    /// Without it, a schema is refused because of a version that no longer exists, or a delete because of a state that
+    /// never existed.
     RefusalHead,
-    /// Before a request is refused because of the settings, they are read again, and must be unchanged.
+    /// Before a request is refused because of the settings, they are read again, and must be unchanged. Without it, a
+    /// write is refused for a level or mode that was never in force together with what it was judged by.
     RefusalSettings,
     /// Before a change of associations is refused, the resource and its subjects are read again, and must be unchanged.
+    /// Without it, a change of associations is refused for a combination of two different moments.
     RefusalResource,
     /// Before a lookup reports that a subject does not have a schema, it looks again, and the subject must be
-    /// unchanged.
+    /// unchanged. Without it, an existing version is not found.
     LookupRefusal,
-    /// Before a version is reported as missing, it is read again, and the subject's revision must be unchanged.
+    /// Before a version is reported as missing, it is read again, and the subject's revision must be unchanged. Without
+    /// it, a request gets the wrong one of the two 404 codes, or a 404 for a version that existed all the time.
     VersionRefusal,
-    /// A registration looks its schema up in the subject a second time, after it has read the subject's state.
+    /// A registration looks its schema up in the subject a second time, after it has read the subject's state. Without
+    /// it, a schema that another writer has just registered is compared with itself, and refused or registered again.
     LookupAgain,
     /// A read of the latest version accepts the version with the highest number only if the subject's stored state
-    /// names it as the latest.
+    /// names it as the latest. Without it, `latest` is a version newer than the head, or a deleted one.
     LatestRead,
-    /// Resolving a reference to the latest version starts again if the version that it found is not live.
+    /// Resolving a reference to the latest version starts again if the version that it found is not live. Without it, a
+    /// reference to the latest version is refused although the subject had one all the time.
     LatestReference,
-    /// A delete of the latest version starts again if the version that it found is not live.
+    /// A delete of the latest version starts again if the version that it found is not live. Without it, such a delete
+    /// is refused although the subject had a latest version all the time.
     LatestDelete,
-    /// A read of a subject's versions starts again unless it finds as many as the subject's stored count says.
+    /// A read of a subject's versions starts again unless it finds as many as the subject's stored count says. Without
+    /// it, a list of versions that never existed is returned.
     RowCount,
-    /// An operation ignores the versions that were written after it read the subject's state.
+    /// An operation ignores the versions that were written after it read the subject's state. Without it, a list of
+    /// versions that never existed is returned, and a copy of a version is taken for the one that another client makes
+    /// at the same time.
     RowRevision,
     /// A list of the versions that use a schema id reads each of them, and starts again if one no longer has that id.
+    /// Without it, a version with an id is missing from the list of its users while another version takes its number.
     UsageMoved,
-    /// A read by id starts again if it finds the schema, but no version that uses it.
+    /// A read by id starts again if it finds the schema, but no version that uses it. Without it, an id that was just
+    /// removed is still returned, without a subject.
     UserAgain,
     /// A search for a subject in other contexts reads the visited subjects again at its end, and they must be
-    /// unchanged.
+    /// unchanged. Without it, a search finds a version in a later context although an earlier one had it all the time.
     ContextsAgain,
     /// Before a writer writes to a permanently deleted subject, it removes the old versions that are still in the
-    /// table.
+    /// table. Without it, a registration commits while `purge_revision` is set, and its version is invisible.
     SweepFirst,
     /// The mark of an unfinished permanent delete of a subject, `purge_revision`, is removed only after its versions.
+    /// Without it, the versions stay for ever if a client dies between the two steps.
     RowsBeforePurgeEnd,
     /// The items that record new references are written before the referenced versions are marked as having a referrer.
+    /// Without it, a delete sees the mark but no record, and takes the referenced version away.
     PinsFirst,
     /// Before a writer removes the record of a reference whose referring version it has not found, it stops the
-    /// registration that wrote the record.
+    /// registration that wrote the record. Without it, a registration commits after its target was deleted.
     CloseIntent,
     /// After a writer has stopped a concurrent registration, it checks whether the registration had committed already.
+    /// Without it, a pin is removed whose registration has just committed.
     HolderAgain,
-    /// An import that overwrites a version stops the uncommitted registrations that refer to that version.
+    /// An import that overwrites a version stops the uncommitted registrations that refer to that version. Without it,
+    /// a schema is registered that was checked against a text which an import has replaced.
     SettleOverwritten,
-    /// A writer that disables a version stops the uncommitted registrations that refer to that version.
+    /// A writer that disables a version stops the uncommitted registrations that refer to that version. Without it, a
+    /// schema that refers to a version commits after that version was disabled.
     SettleDisabled,
-    /// Before a reference to a disabled version is refused, that version is read again.
+    /// Before a reference to a disabled version is refused, that version is read again. Without it, a schema is refused
+    /// for a disabled target, although it was registered as long as the target was disabled.
     TargetAgain,
     /// A registration that does not commit removes the items that it has written ahead of its transaction: the records
-    /// of its references, and the parts of a large schema.
+    /// of its references, and the parts of a large schema. Without it, a refused registration leaves pins and chunks.
     ClearOwn,
-    /// A retried registration reuses the items that its earlier attempt has written ahead of the transaction only if
-    /// no other writer has stopped that attempt.
+    /// A retried registration reuses the items that its earlier attempt has written ahead of the transaction only if no
+    /// other writer has stopped that attempt. Without it, a registration tries for ever with a closed intent.
     IntentAgain,
-    /// A retried registration reuses the schema id of its earlier attempt only if no import has taken it.
+    /// A retried registration reuses the schema id of its earlier attempt only if no import has taken it. Without it, a
+    /// registration tries for ever with an id that an import has taken.
     IdAgain,
     /// A large configuration, which is stored in an item of its own, is accepted only if it has the revision and
-    /// checksum that the item of its subject or scope names.
+    /// checksum that the item of its subject or scope names. Without it, a configuration that has just become small is
+    /// read as absent.
     ConfigStamp,
-    /// A context is added to the list of contexts before its first version is committed.
+    /// A context is added to the list of contexts before its first version is committed. Without it, a context has
+    /// versions and is in no list.
     ContextNote,
-    /// A namespace is added to the list of namespaces before its first resource exists.
+    /// A namespace is added to the list of namespaces before its first resource exists. Without it, a namespace has
+    /// resources and is in no list.
     NamespaceHint,
-    /// A schema's entry in the search index is written before each attempt to commit its version.
+    /// A schema's entry in the search index is written before each attempt to commit its version. Without it, a version
+    /// exists that no search finds.
     SearchHint,
-    /// The id counter is raised to an id before an import commits that id.
+    /// The id counter is raised to an id before an import commits that id. Without it, the counter is behind an id that
+    /// was imported.
     CounterRaise,
     /// The delete of a context first raises the revision of the context's settings, so that running registrations in it
-    /// must start again.
+    /// must start again. Without it, a context is removed in which a registration is about to commit.
     ContextMove,
-    /// The delete of a context checks again that it is empty, after raising the revision of its settings.
+    /// The delete of a context checks again that it is empty, after raising the revision of its settings. Without it, a
+    /// context is removed in which a registration has committed.
     ContextEmpty,
-    /// A schema that was copied from a stored version is registered only if the subject has not changed since.
+    /// A schema that was copied from a stored version is registered only if the subject has not changed since. Without
+    /// it, a copy is made of a version that has changed.
     CopyHead,
-    /// Before the approval of a draft is refused, the draft is read again, and must still exist.
+    /// Before the approval of a draft is refused, the draft is read again, and must still exist. Without it, an
+    /// approval is refused because of a version that came after the draft was discarded.
     DraftAgain,
     /// Before a registration is refused, it looks again whether the subject has the schema, and the result must be the
-    /// same.
+    /// same. Without it, a client that registers an existing schema is told that the subject is read-only.
     RefusalLookup,
     /// If a response depends on a reference to a subject's latest version, that subject is read again, and must be
-    /// unchanged.
+    /// unchanged. Without it, a lookup by a reference to the latest version finds a version that never had that
+    /// reference.
     LatestAgain,
     /// A schema's references to its own subject must agree with that subject's state as the registration has read it.
+    /// Without it, a version refers to the latest version of its own subject as of two versions ago, or to one that was
+    /// deleted with the subject.
     OwnTarget,
     /// An operation on a data encryption key (DEK) reads the wrapping key (KEK) again after the DEK. The KEK must be
-    /// unchanged.
+    /// unchanged. Without it, a DEK is returned, or refused, with a state of its KEK that it never had.
     KekAgain,
     /// The caller's API key and the access policy are confirmed as unchanged before the first write of a request.
+    /// Without it, an operation that begins with a write commits for a revoked key that its process remembers.
     AccessBeforeWrite,
-    /// The caller's API key and the access policy are confirmed as unchanged before the response is sent.
+    /// The caller's API key and the access policy are confirmed as unchanged before the response is sent. Without it, a
+    /// request that reads nothing is judged by the key and policy that its process remembers.
     AccessBeforeAnswer,
-    /// A compiled policy is used only while the table has the revision of the policy that it was compiled from.
+    /// A compiled policy is used only while the table has the revision of the policy that it was compiled from. Without
+    /// it, a process keeps its compiled policy after a change.
     PolicyByEpoch,
 }
 

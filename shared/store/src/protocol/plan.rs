@@ -90,69 +90,90 @@ pub struct Guard {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum GuardName {
     /// The condition that the subject's revision number is unchanged, so that no other writer has changed the subject.
+    /// Without it, two writers both create version 2; a check passes against versions that are no longer the newest.
     HeadRevision,
-    /// The condition that the settings on which the operation depends have not changed since it read them.
+    /// The condition that the settings on which the operation depends have not changed since it read them. Without it,
+    /// a registration commits under a level or mode that was already changed.
     SettingsRevision,
     /// The condition that the settings of the registry or context, which the transaction replaces, are still as they
-    /// were read.
+    /// were read. Without it, one of two concurrent changes of a scope is lost.
     ScopeRevision,
-    /// The condition that a schema which had no id when it was looked up still has none.
+    /// The condition that a schema which had no id when it was looked up still has none. Without it, one content gets
+    /// two ids.
     FingerprintAbsent,
-    /// The condition that a schema still has the id that was read.
+    /// The condition that a schema still has the id that was read. Without it, a version gets an id that was released
+    /// after it was read.
     FingerprintSeen,
     /// The condition that the count of the versions that use a schema id still justifies keeping or removing that id.
+    /// Without it, the last use of an id is released twice, or an id is removed that is still used.
     FingerprintUses,
     /// A `Share` item, which counts some of the uses of a schema id, still has the id and count that the plan relies
-    /// on. If a use is added, no import may have given the schema another id.
+    /// on. If a use is added, no import may have given the schema another id. Without it, a use is lost, or a version
+    /// gets an id that is no longer the current one.
     ShareSeen,
     /// No other writer has stopped this registration or undelete, for example to remove a version that it refers to.
+    /// Without it, a schema refers to a version whose delete has settled its pin.
     IntentOpen,
     /// The condition that no schema has the new id yet. An import can take an id that the counter has not given out.
+    /// Without it, an import and the counter give one id to two contents.
     IdAbsent,
     /// The condition that a referenced version is still the one that was read, and is not soft-deleted if it has to be
-    /// live.
+    /// live. Without it, a schema refers to a version that was deleted.
     TargetLive,
     /// The condition that the subject of a referenced version has not been deleted as a whole since it was read.
+    /// Without it, a schema refers to a version whose whole subject was deleted.
     TargetSubjectKept,
-    /// The condition that the subject of a referenced version has no STRONG association.
+    /// The condition that the subject of a referenced version has no STRONG association. Without it, a schema refers to
+    /// a subject that has just got a STRONG association.
     TargetNotStrong,
     /// The condition that a referenced version is still the latest of its subject, if the reference asked for the
-    /// latest.
+    /// latest. Without it, a reference to the latest version names a version that is no longer the latest.
     TargetLatest,
-    /// The condition that no further schema has begun to refer to the version since the version was read.
+    /// The condition that no further schema has begun to refer to the version since the version was read. Without it, a
+    /// version is deleted or disabled that another writer has just referred to.
     VersionRefs,
     /// The condition that a version, which the cleanup of a deleted subject removes, is still the one that was read.
+    /// Without it, two sweeps release one use twice; a new row is removed instead of the old one.
     VersionRevision,
     /// The condition that no further schema has begun to refer to any version of the subject since the subject was
-    /// read.
+    /// read. Without it, a subject is deleted, or gets a STRONG association, that another writer has just referred to.
     SubjectRefs,
     /// The condition that the permanent delete of a subject which is marked as finished is the one whose versions were
-    /// removed, and not a later one.
+    /// removed, and not a later one. Without it, the sweep of an old delete ends a new one.
     PurgeRevision,
     /// The condition that no registration has begun in the context since its delete raised the revision of its
-    /// settings.
+    /// settings. Without it, a context is removed in which another writer has just registered.
     ContextUnused,
-    /// The condition that a resource, such as a topic, still has the associations that were read.
+    /// The condition that a resource, such as a topic, still has the associations that were read. Without it, one of
+    /// two concurrent changes of a resource's associations is lost.
     ResourceSeen,
-    /// The condition that the subject's list of drafts is unchanged since it was read.
+    /// The condition that the subject's list of drafts is unchanged since it was read. Without it, two drafts get one
+    /// number; a discarded draft becomes a version.
     DraftsRevision,
-    /// The condition that a key encryption key (KEK) is as it was read, or still does not exist.
+    /// The condition that a key encryption key (KEK) is as it was read, or still does not exist. Without it, one of two
+    /// changes of a KEK is lost; a DEK is created under a KEK that was deleted.
     KekSeen,
     /// The condition that a KEK has no live DEK when it is soft-deleted, and no DEK at all when it is deleted
-    /// permanently.
+    /// permanently. Without it, a KEK is deleted under which another writer has just created a DEK.
     KekUnused,
-    /// The condition that the versions of a data encryption key (DEK) are as they were read.
+    /// The condition that the versions of a data encryption key (DEK) are as they were read. Without it, two producers
+    /// both create version 1, and the records of one cannot be read.
     DekSeen,
-    /// The condition that an API key or an exporter is as it was read, or still does not exist.
+    /// The condition that an API key or an exporter is as it was read, or still does not exist. Without it, a rotation
+    /// brings a revoked key back, or one of two rotations is lost.
     KeyRevision,
-    /// The condition that the access policy still has the revision that was read.
+    /// The condition that the access policy still has the revision that was read. Without it, two policies get the same
+    /// number, and one replaces a policy that its writer has not read.
     PolicyEpoch,
     /// The feed of changes is still on, or still off, as the process remembers it. Like `TurnSeen` and `FeedSeen`, this
-    /// condition belongs to no single kind of transaction.
+    /// condition belongs to no single kind of transaction. Without it, a change that reads no settings misses a feed
+    /// that was just turned on.
     SwitchSeen,
-    /// No other change of the subject has entered the feed's outbox since the count of its changes was read.
+    /// No other change of the subject has entered the feed's outbox since the count of its changes was read. Without
+    /// it, one change of a subject overwrites another in the outbox.
     TurnSeen,
     /// The state of the feed, or a change that is being moved from its outbox to its log, is still as it was read.
+    /// Without it, two processes assign one number.
     FeedSeen,
 }
 

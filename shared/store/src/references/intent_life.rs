@@ -1,8 +1,20 @@
-//! Writes the items that must precede a registration's transaction, and cleans them up if it never commits
-//! (`docs/internals/storage.md`, "Intents").
+//! Writes the items that must precede a registration's transaction, and cleans them up if it never commits.
 //!
 //! Those items are records of schema references (pins) and parts of a large schema (chunks). An *intent*, which lists
 //! them, is written first. Then either the registration commits, or the intent is closed and its items are removed.
+//!
+//! The intent's name is also part of the keys of its items. A registration that restarts reuses its schema id and its
+//! intent.
+//!
+//! If a process dies, its intent counts as abandoned after 15 minutes. Each registration with references or chunks
+//! looks at the two oldest intents of one partition, and removes the abandoned ones with their items.
+//! `registrar upgrade` removes all abandoned intents.
+//!
+//! A wrong clock can make a running registration look abandoned. That does no damage, because the cleanup first closes
+//! the intent, so that the registration cannot commit, and then removes only the items that no version uses.
+//!
+//! The cleanup of abandoned intents misses one case: if a process stalls for 15 minutes, writes a chunk after the
+//! cleanup, and then dies, that chunk stays in the table.
 
 use super::intent::{CLOSED, Intent, IntentId};
 use super::key::intent_pk;

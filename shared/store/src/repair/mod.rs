@@ -1,7 +1,17 @@
-//! Repairs a table that holds only some of the writes of some transactions (`docs/internals/storage.md`, "Repair").
+//! Repairs a table that holds only some of the writes of some transactions.
 //!
 //! The repair works on a copy of all items in memory. It settles which versions exist, derives all other items from
-//! them, and then writes the difference.
+//! them, and then writes the difference:
+//!
+//! 1. It recovers the schema of each id. If that item is missing or incomplete, it uses the copy in a version item, or
+//!    the chunks of a large schema.
+//! 2. It removes each version whose schema it could not recover. It rebuilds a missing version item if a lookup or
+//!    usage item still names it.
+//! 3. From the versions, it computes the heads, pins, lookup items, fingerprints, counters and lists. If the copies of
+//!    an item differ, it takes the one with the highest revision.
+//! 4. It scans the table again, and gives up if another process has written meanwhile. Otherwise it writes the
+//!    corrections one by one. It removes items last, so that an interrupted repair loses nothing that the next one
+//!    needs.
 
 mod associations;
 mod contents;

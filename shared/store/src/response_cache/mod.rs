@@ -36,14 +36,18 @@ const HEADS_BYTES: usize = 4 << 20;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CacheRule {
     /// A cache epoch, the value that writers replace to invalidate responses, can confirm a response only if the
-    /// process had seen it at least [`SETTLING`] before it read that response.
+    /// process had seen it at least [`SETTLING`] before it read that response. Without it, an old row is cached under
+    /// the new epoch of a partly visible transaction.
     EpochSettled,
     /// The revisions of subjects can confirm a response about a given schema, such as a lookup, only if the process had
-    /// seen them at least `SETTLING` before it read that response.
+    /// seen them at least `SETTLING` before it read that response. Without it, an old lookup row is cached under the
+    /// new head.
     HeadSettled,
     /// A cached response that a registration can change is served only if its subjects' revisions are unchanged.
+    /// Without it, a new latest version goes unnoticed.
     HeadUnchanged,
     /// Requests share the read that confirms their cached responses, but none joins a read that is already under way.
+    /// Without it, a delete that was just acknowledged is missed.
     ReadAfterArrival,
 }
 

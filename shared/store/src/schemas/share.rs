@@ -1,6 +1,5 @@
 //! Computes how a transaction changes a *share*, one of up to 16 counters of the versions that use a schema id. The
-//! count is split so that subjects which register the same schema rarely conflict (`docs/internals/storage.md`,
-//! "Shares").
+//! count is split so that subjects which register the same schema rarely conflict (see the module `uses`).
 
 use super::fingerprint::{Share, USES};
 use crate::protocol::key::Key;

@@ -1,7 +1,14 @@
 //! Counts how many versions use an id. The schema is created with the first of them and removed with the last.
 //!
 //! A *fingerprint* maps a content to its current id. A *share* counts the uses of that id in a sixteenth of the
-//! subjects (`docs/internals/storage.md#shares`).
+//! subjects.
+//!
+//! All subjects that register the same schema would conflict on a single counter. So the fingerprint counts only the
+//! first use, and each further use goes to one of 16 *shares*, chosen by subject. The fingerprint is written again only
+//! when a share appears or disappears.
+//!
+//! A registration that finds its share *open* knows that the share's id exists, and is the schema's current id. An
+//! import that gives the schema another id therefore marks all its shares as *closed*.
 
 use super::fingerprint::{Fingerprint, OPEN_SHARES, Share, TYPE, USES};
 use super::item::Chunks;

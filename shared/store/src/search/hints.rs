@@ -1,5 +1,4 @@
-//! Writes and repairs the entries of the search index, which are called hints (`docs/internals/storage.md`, "Search
-//! hints").
+//! Writes and repairs the entries of the search index, which are called hints.
 //!
 //! A subject has one hint for each of its distinct schemas, with the schema's searchable words (tokens). The hint is
 //! written before the schema's registration commits, and removed in the transaction that removes the schema from the

@@ -1,5 +1,15 @@
-//! Builds the transaction that enables, deprecates or disables a version (`docs/internals/storage.md`, "States and
-//! undelete").
+//! Builds the transaction that enables, deprecates or disables a version.
+//!
+//! Every change of a version's state, and every undelete, gives the version item a new `created_at_revision`. Readers
+//! detect the change by that number. It also stops a running registration from referring to a version that was just
+//! disabled: its notice to that version requires the number that it has read, and so fails.
+//!
+//! A version's state costs a read no extra round trip. The lookup item has a copy of the state, and the head names the
+//! highest live version that is not disabled.
+//!
+//! When a version is disabled, or overwritten by an import, its referrers stay as they are. But a running registration
+//! may have checked its schema against the earlier version, so the writer cancels such registrations by closing their
+//! intents.
 
 use super::delete::lookup_item;
 use super::lookup::Lookup;

@@ -1,5 +1,7 @@
-//! Builds the transaction that undoes the soft delete of a version (`docs/internals/storage.md`, "States and
-//! undelete").
+//! Builds the transaction that undoes the soft delete of a version.
+//!
+//! While a version is soft-deleted, the versions that it refers to can be soft-deleted too. An undelete therefore
+//! checks and pins those targets again, as a registration does.
 
 use super::delete::lookup_item;
 use super::lookup::Lookup;

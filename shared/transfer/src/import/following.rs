@@ -1,5 +1,8 @@
 //! The state that `import --watch` caches between its rounds if the source has a change feed, so that it reads only
 //! what has changed.
+//!
+//! A round first reads the feed, and only then refreshes the cache. In the other order, the cache could still show a
+//! version whose delete the feed has reported, and the watch would forget that delete.
 
 use super::mapping::Mapping;
 use super::preflight::ImportPlan;

@@ -4,6 +4,9 @@
 //! A branch is *kept* if only one branch of each version has its text, its name or its properties. For the rest, a
 //! search takes every pair that is *possible*, so that no edit is missed, and a sentence takes the one that seems to be
 //! a *replacement*.
+//!
+//! Explanations, the ids of findings and the search for lost data must all pair branches through this module, so that
+//! they agree.
 
 use crate::json::written::{DocumentCursor, spell};
 use crate::json_text::Value;

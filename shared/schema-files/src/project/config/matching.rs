@@ -21,7 +21,8 @@ impl Project {
     }
 
     /// Returns the positions of the `[[subjects]]` rules that match a file or Avro type, in ascending order. Only the
-    /// first of them applies.
+    /// first of them applies. Every match goes through this function, so that `init` and the warnings about unused
+    /// entries agree with what a file really gets.
     pub(super) fn matching_rules(&self, target: RuleTarget<'_>, root: &Path) -> Vec<usize> {
         let positions = self.rules_for_path(target.file, root).into_iter();
         positions.filter(|&position| self.section.subjects[position].covers(target)).collect()
