@@ -96,7 +96,7 @@ for explaining in ("", "-pages", "-schema-files"):
     MAY_USE["registrar" + explaining].add("registrar-explain")
 # The other crates that these may use, because they only compute. A crate that is not named here has no such limit.
 MAY_USE_OTHERS = {
-    "registrar-model": {"strum", "uuid"},
+    "registrar-model": {"hex", "strum", "uuid"},
     "registrar-formats": {"base64", "foldhash", "strsim", "md-5", "sha2", "strum"},
     "registrar-java-regex": {"regex-syntax"},
     "registrar-content-rules": {"cel", "regex-lite", "serde_json", "stacker", "strum"},
