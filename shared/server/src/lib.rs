@@ -38,7 +38,7 @@ mod trace;
 mod upgrade;
 mod usage;
 
-pub use aws_profile::{AwsProfile, MissingProfile};
+pub use aws_profile::{AwsProfile, ProfileError};
 pub use changes::test_webhook;
 pub use configuration::{Configuration, Environment, Flags};
 pub use data_folder::data_folder;

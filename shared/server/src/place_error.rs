@@ -1,6 +1,6 @@
 //! The errors of choosing and opening the location of a registry's data: a folder, memory or a DynamoDB table.
 
-use crate::{MissingProfile, RestoreError};
+use crate::{ProfileError, RestoreError};
 use registrar_aws::data_keys::DataKeyError;
 use registrar_embedded::OpenError;
 use registrar_net::aws::PROFILE_ADVICE;
@@ -39,7 +39,7 @@ pub enum PlaceError {
     #[error("no AWS credentials: {0}")]
     EndedSignIn(String),
     #[error(transparent)]
-    MissingProfile(#[from] MissingProfile),
+    Profile(#[from] ProfileError),
     #[error(transparent)]
     DataKeys(#[from] DataKeyError),
     #[error("{place}: {source}")]

@@ -184,14 +184,42 @@ def test_a_missing_profile_does_not_fall_back_on_the_machine_s_role(with_files):
     assert "the AWS profile stagin does not exist; the profiles are: staging" in message and not signers
 
 
-def test_a_command_says_where_the_aws_cli_would_choose_other_credentials(with_files):
-    credentials = "[default]\n" + KEYS.format("DEFAULT") + "[staging]\n" + KEYS.format("STAGING")
-    assert "set AWS_PROFILE=staging" in with_files(credentials=credentials, AWS_DEFAULT_PROFILE="staging")[0]
-    message, signers = with_files(credentials=credentials, AWS_DEFAULT_PROFILE="staging", AWS_PROFILE="staging")
-    assert "AWS CLI" not in message and signers == {"STAGING"}
+BOTH = "[default]\n" + KEYS.format("DEFAULT") + "[staging]\n" + KEYS.format("STAGING")
 
+
+def assuming(section, source):
+    return f"[{section}]\nrole_arn = arn:aws:iam::{ACCOUNT}:role/a\nsource_profile = {source}\n"
+
+
+def test_either_variable_chooses_the_profile(with_files):
+    for variables in {"AWS_DEFAULT_PROFILE": "staging"}, {"AWS_DEFAULT_PROFILE": "staging", "AWS_PROFILE": "staging"}:
+        message, signers = with_files(credentials=BOTH, **variables)
+        assert "warning" not in message and signers == {"STAGING"}
+
+
+@pytest.mark.parametrize(("config", "variables", "cause"), [
+    ("", {"AWS_PROFILE": ""}, "AWS_PROFILE is set but empty"),
+    ("", {"AWS_DEFAULT_PROFILE": ""}, "AWS_DEFAULT_PROFILE is set but empty"),
+    ("", {"AWS_DEFAULT_PROFILE": "stagin"}, "the AWS profile stagin does not exist"),
+    ("", {"AWS_PROFILE": "default", "AWS_DEFAULT_PROFILE": "staging"}, "unset one of them"),
+    (assuming("default", "compnay"), {}, "compnay, which is the source_profile of default, does not exist"),
+    (assuming("profile a", "b") + assuming("profile b", "compnay"), {"AWS_PROFILE": "a"}, "compnay, which is the source_profile of b,"),
+    (assuming("profile a", "b") + "[profile b]\nregion = eu-west-1\n", {"AWS_PROFILE": "a"}, "b, which is the source_profile of a, has no"),
+])
+def test_an_unclear_account_is_refused(with_files, config, variables, cause):
+    message, signers = with_files(config, BOTH, **variables)
+    assert cause in message and not signers
+
+
+def test_keys_in_the_environment_come_first_and_the_role_last(with_files):
+    keys = {"AWS_ACCESS_KEY_ID": "VARIABLE", "AWS_SECRET_ACCESS_KEY": "test"}
+    assert with_files(assuming("default", "compnay"), AWS_PROFILE="", **keys)[1] == {"VARIABLE"}
+    assert with_files("[profile bare]\nregion = eu-west-1\n", BOTH, AWS_PROFILE="bare")[1] == {"ROLE"}
+
+
+def test_a_command_says_where_the_aws_cli_would_choose_other_credentials(with_files):
     process = json.dumps({"Version": 1, "AccessKeyId": "PROCESS", "SecretAccessKey": "test"})
-    message, signers = with_files(f"[default]\ncredential_process = echo '{process}'\n", credentials)
+    message, signers = with_files(f"[default]\ncredential_process = echo '{process}'\n", BOTH)
     assert "has both keys and credential_process" in message and signers == {"PROCESS"}
 
 
