@@ -33,6 +33,7 @@ impl HostedRegistry {
         let keys = settings.http.values.get(&declared::REGISTRAR_KEY_FILE).map(|file| read_keys(file.as_ref()));
         let store = place.open_to_serve(&mut settings, keys.transpose()?.unwrap_or_default()).await?.store;
         settings.http.auth.mode = Some(access::mode(&settings.http.auth, &store, LOOPBACK).await?);
+        settings.http.is_on_loopback = true;
         let registry = Registry::new(store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
         let long_work =
             LongWork::new(&settings.http.transport, 0).map_err(|error| format!("cannot start threads: {error}"))?;

@@ -130,6 +130,7 @@ async fn adapt_options_to_data(
     options.auth.mode = Some(access::mode(&options.auth, &opened.store, address).await?);
 
     options.pages.served = pages(&options.values, place, opened.is_read_only, has_tls);
+    options.is_on_loopback = address.ip().to_canonical().is_loopback();
     options.is_alone = !matches!(place, DataLocation::Table { .. });
     options.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
     Ok(())

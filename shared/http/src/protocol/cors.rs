@@ -12,7 +12,9 @@ use http::header::{
     ACCESS_CONTROL_REQUEST_METHOD, HOST, LINK, ORIGIN, VARY,
 };
 use http::request::Parts;
+use http::uri::Authority;
 use http::{HeaderMap, HeaderName, HeaderValue, Method};
+use std::net::IpAddr;
 
 const SEC_FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 const METHODS: HeaderValue = HeaderValue::from_static("DELETE, GET, HEAD, OPTIONS, POST, PUT");
@@ -31,6 +33,16 @@ pub enum AllowedOrigins {
     All,
 }
 
+/// Which web pages count as the server's own, provided that the browser takes them for that.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum OwnPages {
+    /// The pages of any host name.
+    AnyHost,
+    /// Over plain HTTP, only those of `localhost` and of IP addresses. The owner of any other name can let it resolve to
+    /// loopback (DNS rebinding), and so reach a server whose only protection is its address.
+    LocalHosts,
+}
+
 impl AllowedOrigins {
     /// Parses `*`, or a comma-separated list of origins. The error names the first origin that is invalid.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
@@ -43,9 +55,11 @@ impl AllowedOrigins {
 
     /// Refuses a request from a web page whose origin is neither this server's nor an allowed one. GET, HEAD and
     /// OPTIONS always pass, since they only read.
-    pub(crate) fn check(&self, parts: &Parts) -> Result<(), RequestError> {
+    pub(crate) fn check(&self, parts: &Parts, own_pages: OwnPages) -> Result<(), RequestError> {
         let only_reads = matches!(parts.method, Method::GET | Method::HEAD | Method::OPTIONS);
-        if only_reads || self.allow(&parts.headers) || is_own(&parts.headers) {
+        let is_own_page =
+            || is_own(&parts.headers) && (own_pages == OwnPages::AnyHost || !has_dns_name(&parts.headers));
+        if only_reads || self.allow(&parts.headers) || is_own_page() {
             return Ok(());
         }
         // A page that hides its origin has the origin `null`.
@@ -106,6 +120,14 @@ pub(crate) fn expose_tag(headers: &mut HeaderMap) {
 
 fn origin(headers: &HeaderMap) -> Option<&str> {
     headers.get(ORIGIN)?.to_str().ok()
+}
+
+/// Whether the request comes from a plain HTTP page whose host is neither `localhost` nor an IP address.
+fn has_dns_name(headers: &HeaderMap) -> bool {
+    let Some(page) = origin(headers).and_then(normalized) else { return false };
+    let Some(authority) = page.strip_prefix("http://") else { return false };
+    let is_local = |host: &str| host == "localhost" || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
+    !authority.parse::<Authority>().is_ok_and(|authority| is_local(authority.host()))
 }
 
 /// Whether the request comes from a page of this server, or from no page at all. The header `Sec-Fetch-Site` decides if
@@ -192,12 +214,16 @@ mod tests {
             (vec![OWN, ("sec-fetch-site", "cross-site")], false),
             (vec![OWN, ("sec-fetch-site", "cross-site"), ("origin", "http://a.example:8081")], false),
         ] {
-            assert_eq!(AllowedOrigins::None.check(&post(&headers)).is_ok(), is_allowed, "{headers:?}");
-            assert!(AllowedOrigins::All.check(&post(&headers)).is_ok(), "{headers:?}");
+            assert_eq!(
+                AllowedOrigins::None.check(&post(&headers), OwnPages::AnyHost).is_ok(),
+                is_allowed,
+                "{headers:?}"
+            );
+            assert!(AllowedOrigins::All.check(&post(&headers), OwnPages::AnyHost).is_ok(), "{headers:?}");
         }
         let only = AllowedOrigins::parse("https://b.example").unwrap();
         let from = |origin| post(&[OWN, ("sec-fetch-site", "cross-site"), ("origin", origin)]);
-        assert!(only.check(&from("https://b.example")).is_ok());
-        assert!(only.check(&from("http://b.example")).is_err());
+        assert!(only.check(&from("https://b.example"), OwnPages::AnyHost).is_ok());
+        assert!(only.check(&from("http://b.example"), OwnPages::AnyHost).is_err());
     }
 }

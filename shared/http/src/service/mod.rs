@@ -258,7 +258,7 @@ impl HttpService {
         if body_bytes > options.max_body_bytes {
             return Err(RequestError::BodyTooLarge(options.max_body_bytes));
         }
-        options.allowed_origins.check(parts)
+        options.check_origin(parts)
     }
 
     /// Returns the error response to a request that has a body and has passed authentication. If the registry has

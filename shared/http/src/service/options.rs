@@ -1,9 +1,12 @@
 //! The options of the HTTP layer, such as its limits and which routes it offers.
 
 use crate::audit::AuditOptions;
+use crate::protocol::cors::OwnPages;
 use crate::protocol::pagination::Limits;
 use crate::protocol::reply::ReplyOptions;
+use crate::protocol::request_error::RequestError;
 use crate::{AllowedOrigins, AuthOptions, CodecOptions, PageOptions, ResponseCacheOptions, ResponseHeaders, Telemetry};
+use http::request::Parts;
 use registrar_settings::{Values, declared};
 use std::sync::OnceLock;
 
@@ -56,6 +59,8 @@ pub struct HttpOptions {
     pub stores_refusals: bool,
     /// Whether this is the only process that uses the registry's data.
     pub is_alone: bool,
+    /// Whether the server listens only on a loopback address.
+    pub is_on_loopback: bool,
     /// The settings of the request log and of traces.
     pub telemetry: Telemetry,
     /// The settings of the response cache.
@@ -143,6 +148,7 @@ impl HttpOptions {
             records_usage: values.get(&declared::REGISTRAR_USAGE),
             stores_refusals: values.get(&declared::REGISTRAR_STORE_REFUSALS),
             is_alone: false,
+            is_on_loopback: false,
             telemetry: Telemetry::default(),
             response_cache: ResponseCacheOptions::default(),
             replica: values.get(&declared::REGISTRAR_REPLICA),
@@ -174,6 +180,13 @@ impl HttpOptions {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             commit_id: commit_id(COMMIT.get().copied().flatten()),
         }
+    }
+
+    /// Refuses a write from a web page that may not use this server.
+    pub(crate) fn check_origin(&self, parts: &Parts) -> Result<(), RequestError> {
+        let own_pages =
+            if self.is_on_loopback && self.auth.is_open() { OwnPages::LocalHosts } else { OwnPages::AnyHost };
+        self.allowed_origins.check(parts, own_pages)
     }
 }
 

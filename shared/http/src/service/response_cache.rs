@@ -195,7 +195,7 @@ impl HttpService {
         let is_acceptable = parts.method == Method::POST
             && body.len() <= LIGHT_BYTES
             && media_type::is_read(&parts.headers)
-            && self.shared.options.allowed_origins.check(parts).is_ok();
+            && self.shared.options.check_origin(parts).is_ok();
         if is_acceptable { self.respond_without_read(parts, body) } else { None }
     }
 
