@@ -29,6 +29,8 @@ a function at its start.
 
 An unknown variable that begins with `REGISTRAR_`, or an unknown key in the file, is ignored with a warning. The warning names the
 nearest known setting and never shows the value. The variables that Kubernetes sets for a service called `registrar` get no warning.
+But a server or function does not start if such a name is one edit from a setting for storage or access that is not set, such as
+`REGISTRAR_TABEL` or `acess`. That holds for settings of at least five letters.
 
 ## The configuration file
 

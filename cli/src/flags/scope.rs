@@ -69,8 +69,7 @@ impl ScopeFlags {
             is_reset: self.reset,
             in_force,
         };
-        outcome.note_surprises(&client, earlier_subjects).await;
-        Ok(())
+        outcome.note_surprises(&client, earlier_subjects).await
     }
 
     /// Writes or resets a mode or configuration. If that can change metadata or rules, it warns of the effects on
@@ -140,33 +139,41 @@ impl SettingOutcome<'_> {
     }
 
     /// Warns if the command has probably not done what was meant. `earlier_subjects` are the subjects that existed
-    /// before a change that can delete them.
-    async fn note_surprises(&self, client: &RegistryClient, earlier_subjects: Option<EarlierSubjects>) {
+    /// before a change that can delete them. Fails if a freeze leaves subjects writable.
+    async fn note_surprises(
+        &self,
+        client: &RegistryClient,
+        earlier_subjects: Option<EarlierSubjects>,
+    ) -> Result<(), Failure> {
         let Self { setting, change, .. } = *self;
         let scope = &self.scope;
+        let is_freeze = change.is_some_and(view::is_frozen);
         if self.is_write() && scope.is_context() {
             let context_setting =
                 ContextSetting { setting, context: scope.context(), change, in_force: &self.in_force };
-            reach::note_missed(client, &context_setting).await;
+            if reach::note_missed(client, &context_setting).await && is_freeze {
+                return Err("the mode is stored, but the freeze is not complete".into());
+            }
         }
 
         // Of the remaining warnings, only the first that applies is printed.
         let changes_subject = change.is_some() && !scope.is_context();
         let sets_alias = change.is_some_and(|change| change["alias"].is_string());
-        if changes_subject && !sets_alias && reach::note_if_alias(client, setting, scope).await {
-            return;
+        if changes_subject
+            && !sets_alias
+            && let Some(target) = reach::note_if_alias(client, setting, scope).await
+        {
+            return if is_freeze { reach::check_target_frozen(client, &target).await } else { Ok(()) };
         }
         if let Some(earlier_subjects) = earlier_subjects
             && earlier_subjects.note_deleted(client).await
         {
-            return;
+            return Ok(());
         }
-        if note_misread_subject(scope, self.is_write()) {
-            return;
-        }
-        if self.may_be_wrong_scope() {
+        if !note_misread_subject(scope, self.is_write()) && self.may_be_wrong_scope() {
             no_effect::note_reach_of_setting(client, &scope.to_string()).await;
         }
+        Ok(())
     }
 
     /// Whether to look for signs that the user has meant another scope, such as a subject that does not exist.

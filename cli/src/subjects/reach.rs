@@ -1,10 +1,11 @@
 //! Warns of the subjects and contexts on which a changed mode or configuration has no effect.
 
+use crate::failure::Failure;
 use crate::output::note;
 use registrar_client::RegistryClient;
 use registrar_client::calls::Setting;
 use registrar_client::coverage::{ContextSetting, CoverageGap, MissedScopes, find_alias_target};
-use registrar_client::view::is_frozen;
+use registrar_client::view::{find_in_force, is_frozen};
 use registrar_model::Subject;
 use registrar_text::name_some;
 use serde_json::Value;
@@ -15,15 +16,15 @@ pub(crate) fn qualified_name(scope: &Subject) -> String {
     format!(":{}:{}", scope.context().as_str(), scope.name())
 }
 
-/// If `subject` is an alias, warns that its own mode or configuration has no effect, and returns `true`. Returns
-/// `false` if it is no alias, or if that cannot be found out.
-pub(crate) async fn note_if_alias(client: &RegistryClient, setting: Setting, subject: &Subject) -> bool {
+/// If `subject` is an alias, warns that its own mode or configuration has no effect, and returns its target.
+/// Returns `None` if it is no alias, or if that cannot be found out.
+pub(crate) async fn note_if_alias(client: &RegistryClient, setting: Setting, subject: &Subject) -> Option<Subject> {
     let target = match find_alias_target(client, subject).await {
         Ok(Some(target)) => target,
-        Ok(None) => return false,
+        Ok(None) => return None,
         Err(why) => {
             note(&format!("it is unknown whether {subject} is an alias: {why}"));
-            return false;
+            return None;
         }
     };
 
@@ -31,7 +32,15 @@ pub(crate) async fn note_if_alias(client: &RegistryClient, setting: Setting, sub
         "warning: this has no effect: {subject} is an alias, so only the {} of {target} counts",
         noun(setting)
     ));
-    true
+    Some(target)
+}
+
+/// Fails unless `target` is read-only. It is called after its alias has been frozen, which has no effect.
+pub(crate) async fn check_target_frozen(client: &RegistryClient, target: &Subject) -> Result<(), Failure> {
+    if find_in_force(client, Setting::Mode, target).await?.is_some_and(|mode| is_frozen(&mode)) {
+        return Ok(());
+    }
+    Err(format!("the mode is stored, but {target} stays writable").into())
 }
 
 fn noun(setting: Setting) -> &'static str {
@@ -56,8 +65,8 @@ pub(crate) async fn note_missed_by_applied(client: &RegistryClient, scope: &Subj
 }
 
 /// After a context's mode or configuration has changed, warns of the subjects or contexts within it that the change
-/// misses, because they have a setting of their own.
-pub(crate) async fn note_missed(client: &RegistryClient, setting: &ContextSetting<'_>) {
+/// misses, because they have a setting of their own. Returns whether it has named any.
+pub(crate) async fn note_missed(client: &RegistryClient, setting: &ContextSetting<'_>) -> bool {
     // From here on, each scope is named in full.
     client.keep_to_default_context();
     let missed = Box::pin(setting.find_missed(client)).await;
@@ -74,6 +83,7 @@ pub(crate) async fn note_missed(client: &RegistryClient, setting: &ContextSettin
         let noun = noun(setting.setting);
         note(&format!("scopes with their own {noun} stay as they are, and it is unknown which have one: {why}"));
     }
+    !missed.scopes.is_empty()
 }
 
 fn describe_missed(setting: &ContextSetting<'_>, missed: &MissedScopes) -> String {

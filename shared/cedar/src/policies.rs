@@ -2,7 +2,7 @@
 
 use crate::evaluator::{EntityTypes, PolicyEvaluator};
 use crate::{depth, unmatchable};
-use cedar_policy::{ParseErrors, Policy, PolicyId, PolicySet, Schema, ValidationMode, Validator};
+use cedar_policy::{ParseErrors, Policy, PolicyId, PolicySet, Schema, ValidationMode, ValidationWarning, Validator};
 use miette::Diagnostic;
 use registrar_access::{CustomPolicies, Principal};
 use std::error::Error;
@@ -17,6 +17,8 @@ pub struct Policies {
     pub(crate) types: EntityTypes,
     groups: Vec<String>,
     warnings: Vec<String>,
+    /// The policies whose conditions the validator has found to be always false.
+    impossible: Vec<PolicyId>,
 }
 
 impl Policies {
@@ -27,12 +29,29 @@ impl Policies {
     /// Fails if a text is not valid, or has a policy that is too complex. The message describes one fault.
     pub fn parse(sources: &[(&str, &str)]) -> Result<Arc<Self>, String> {
         sources.iter().try_for_each(|(_, text)| depth::check(text))?;
-        std::thread::scope(|scope| {
-            let thread = std::thread::Builder::new().stack_size(depth::STACK_BYTES);
-            let parsing = thread.spawn_scoped(scope, || {
-                Self::parse_and_validate(sources).map(Arc::new).map_err(|error| error.to_string())
-            });
-            parsing.map_err(|error| error.to_string())?.join().map_err(|_| "Cedar failed on this text".to_owned())?
+        on_large_stack(|| Self::parse_and_validate(sources).map(Arc::new))
+    }
+
+    /// Fails if one of these policies applies to no request, unless `earlier` has the same policy. The message says why.
+    ///
+    /// # Errors
+    /// Also fails if Cedar cannot analyse a policy.
+    pub fn check_each_applies(&self, earlier: Option<&Self>) -> Result<(), String> {
+        on_large_stack(|| {
+            let known = earlier.into_iter().flat_map(|earlier| earlier.set.policies());
+            let known: Vec<_> = known.map(Policy::to_json).collect::<Result<_, _>>()?;
+
+            for policy in self.set.policies() {
+                let form = policy.to_json()?;
+                let is_idle = self.impossible.contains(policy.id()) || unmatchable::never_applies(&form, &self.types);
+                if is_idle && !known.contains(&form) {
+                    let why = unmatchable::warnings(policy, &self.types).into_iter().next();
+                    let why =
+                        why.unwrap_or_else(|| format!("the conditions of policy `{}` are always false", policy.id()));
+                    return Err(format!("a policy would never apply: {why}").into());
+                }
+            }
+            Ok(())
         })
     }
 
@@ -65,7 +84,11 @@ impl Policies {
         warnings.extend(set.policies().flat_map(|policy| unmatchable::warnings(policy, &types)));
         warnings.sort();
         warnings.dedup();
-        Ok(Self { set, types, groups, warnings })
+
+        let is_impossible = |warning: &&ValidationWarning| matches!(warning, ValidationWarning::ImpossiblePolicy(_));
+        let impossible =
+            validation.validation_warnings().filter(is_impossible).map(|one| one.policy_id().clone()).collect();
+        Ok(Self { set, types, groups, warnings, impossible })
     }
 
     /// Returns the warnings of Cedar's validator, and warnings about parts of a policy that were found to match no
@@ -88,6 +111,15 @@ impl Policies {
             Err(error) => Box::new(crate::InvalidPolicies(error.to_string())),
         }
     }
+}
+
+/// Runs `work` on a thread whose stack suffices for Cedar's recursion.
+fn on_large_stack<T: Send>(work: impl FnOnce() -> Result<T, Box<dyn Error>> + Send) -> Result<T, String> {
+    std::thread::scope(|scope| {
+        let thread = std::thread::Builder::new().stack_size(depth::STACK_BYTES);
+        let running = thread.spawn_scoped(scope, || work().map_err(|error| error.to_string()));
+        running.map_err(|error| error.to_string())?.join().map_err(|_| "Cedar failed on this text".to_owned())?
+    })
 }
 
 fn with_line(error: &ParseErrors, text: &str) -> String {

@@ -20,7 +20,7 @@ use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, is_b
 use registrar_http::{CodecOptions, HttpService, Pages, RouteSet, ServedPages, service, start_log};
 use registrar_identity::Issuers;
 use registrar_registry::Registry;
-use registrar_settings::{declared, unknown_variables};
+use registrar_settings::{check_variables, declared, unknown_variables};
 use registrar_store::table::{ObservedTable, counted};
 use registrar_store::{Concurrency, Layout, Runtime, Store, StoreError};
 use serde_json::Value;
@@ -125,6 +125,7 @@ pub(crate) async fn init(
     let deadline = Instant::now() + INIT_TIMEOUT;
     extra_settings::validate(environment_variable).map_err(InitError)?;
     let (mut settings, config) = settings::read(access, &lookup).map_err(InitError)?;
+    check_variables(std::env::vars_os(), &settings.http.values).map_err(InitError)?;
     let identity = &function_identity().await.map_err(InitError)?;
 
     settings.http.codecs = codecs;

@@ -56,6 +56,11 @@ impl Registry {
         Self { original: Some(Arc::new(original)), ..self }
     }
 
+    /// Whether this request repeats a write of another registry.
+    pub fn is_restoring(&self) -> bool {
+        self.original.is_some()
+    }
+
     pub(crate) fn original_history(&self) -> Option<&Authorship> {
         self.original.as_ref()?.history.as_ref()
     }

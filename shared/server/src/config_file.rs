@@ -11,12 +11,21 @@ use toml::de::{DeInteger, DeTable, DeValue};
 
 const MAX_BYTES: u64 = 10_000_000;
 
-/// Reads the configuration file, and adds a warning for each key that `serve` does not read. An error about a value
-/// names file, line and key.
-pub(crate) fn read(path: &Path, warnings: &mut Vec<String>) -> Result<Values, String> {
+/// What a configuration file has besides its settings.
+#[derive(Debug, Default)]
+pub(crate) struct IgnoredKeys {
+    /// A warning for each key that `serve` does not read.
+    pub(crate) warnings: Vec<String>,
+    /// The place and the name of each key that no setting has.
+    pub(crate) unknown: Vec<(String, String)>,
+}
+
+/// Reads the configuration file, and notes each key that `serve` does not read. An error about a value names file, line
+/// and key.
+pub(crate) fn read(path: &Path, ignored: &mut IgnoredKeys) -> Result<Values, String> {
     let text = registrar_text::read(path, MAX_BYTES);
     let text = text.map_err(|error| format!("cannot read the configuration file {}: {error}", path.display()))?;
-    ConfigFile { path, text: &text }.values(warnings)
+    ConfigFile { path, text: &text }.values(ignored)
 }
 
 struct ConfigFile<'a> {
@@ -25,7 +34,7 @@ struct ConfigFile<'a> {
 }
 
 impl ConfigFile<'_> {
-    fn values(&self, warnings: &mut Vec<String>) -> Result<Values, String> {
+    fn values(&self, ignored: &mut IgnoredKeys) -> Result<Values, String> {
         let text = self.text;
         let table = DeTable::parse(text).map_err(|error| self.syntax_error(text, &error))?;
         let mut values = Values::default();
@@ -38,9 +47,9 @@ impl ConfigFile<'_> {
                     values.set(setting, &text, Origin::File { place }).map_err(|error| error.to_string())?;
                 }
                 Some(setting) => {
-                    warnings.push(format!("{place}: {key} is ignored, because {}", why_not(setting.about())));
+                    ignored.warnings.push(format!("{place}: {key} is ignored, because {}", why_not(setting.about())));
                 }
-                None => self.warn_of_unknown(at, key, value, warnings),
+                None => self.warn_of_unknown(at, key, value, ignored),
             }
         }
         Ok(values)
@@ -70,18 +79,19 @@ impl ConfigFile<'_> {
     }
 
     /// Adds a warning for an unknown key. The file has no sections, so each key of a TOML table gets a warning.
-    fn warn_of_unknown(&self, at: usize, key: &str, value: &DeValue<'_>, warnings: &mut Vec<String>) {
+    fn warn_of_unknown(&self, at: usize, key: &str, value: &DeValue<'_>, ignored: &mut IgnoredKeys) {
         if let Some(table) = value.as_table().filter(|table| !table.is_empty()) {
             for (at, inner, value) in entries(table) {
-                self.warn_of_unknown(at, &format!("{key}.{inner}"), value, warnings);
+                self.warn_of_unknown(at, &format!("{key}.{inner}"), value, ignored);
             }
             return;
         }
         let last = key.rsplit('.').next().and_then(by_key).map(AnySetting::about).filter(|about| is_key_of_file(about));
         let known = last.or_else(|| nearest(key, is_key_of_file)).map(SettingInfo::key).unwrap_or_default();
         let place = self.place(at);
+        ignored.unknown.push((place.clone(), key.to_owned()));
         let key = key.escape_debug();
-        warnings.push(format!("{place}: {key} is not a setting and is ignored; the nearest one is {known}"));
+        ignored.warnings.push(format!("{place}: {key} is not a setting and is ignored; the nearest one is {known}"));
     }
 
     /// Converts a TOML value to the text that the setting's variable would have. The error says what the value must be.

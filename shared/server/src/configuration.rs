@@ -1,8 +1,10 @@
 //! Gathers the settings of a command. A flag wins over an environment variable, and a variable over the configuration
 //! file.
 
-use crate::config_file;
-use registrar_settings::{AnySetting, Origin, SettingInfo, Values, declared, unknown_variables};
+use crate::config_file::{self, IgnoredKeys};
+use registrar_settings::{
+    AnySetting, Origin, SettingInfo, Values, check_near_miss, check_variables, declared, unknown_variables,
+};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 
@@ -26,6 +28,8 @@ pub struct Configuration {
     /// Warnings about the unknown `REGISTRAR_*` variables, and about the keys of the configuration file that are
     /// ignored.
     pub warnings: Vec<String>,
+    /// The error about a name that is a typing error for a setting of storage or access, which a server must not ignore.
+    pub(crate) near_miss: Option<String>,
 }
 
 impl Configuration {
@@ -42,11 +46,18 @@ impl Configuration {
                 values.set(setting, text, origin).map_err(|error| error.to_string())?;
             }
         }
-        let mut warnings = unknown_variables(environment.clone());
+
+        let mut ignored = IgnoredKeys::default();
         if let Some(path) = values.get(&declared::REGISTRAR_CONFIG) {
-            values.fill_from(config_file::read(path.as_ref(), &mut warnings)?);
+            values.fill_from(config_file::read(path.as_ref(), &mut ignored)?);
         }
-        Ok(Self { values, warnings })
+
+        let in_file =
+            |(place, key): &(String, String)| check_near_miss(key, &values).err().map(|why| format!("{place}: {why}"));
+        let near_miss =
+            check_variables(environment.clone(), &values).err().or_else(|| ignored.unknown.iter().find_map(in_file));
+        let warnings = [unknown_variables(environment.clone()), ignored.warnings].concat();
+        Ok(Self { values, warnings, near_miss })
     }
 }
 

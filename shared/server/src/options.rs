@@ -32,7 +32,11 @@ pub struct ServeOptions {
 impl ServeOptions {
     /// Builds and validates the options of `serve`. Settings under Confluent's names apply where ours are not given.
     /// An error includes the configuration's warnings, because a mistyped name may be its cause.
-    pub fn read(Configuration { values, warnings }: Configuration) -> Result<Self, String> {
+    pub fn read(Configuration { values, warnings, near_miss }: Configuration) -> Result<Self, String> {
+        if let Some(error) = near_miss {
+            return Err(error);
+        }
+
         match Self::check(values) {
             Ok(mut options) => {
                 options.warnings.extend(warnings);

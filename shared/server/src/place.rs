@@ -3,7 +3,7 @@
 use crate::data_folder::{data_folder, warn_of_adjacent_registry};
 use crate::read_batches::BatchingTable;
 use crate::trace::traced;
-use crate::{PlaceError, dynamodb, upgrade};
+use crate::{PlaceError, dynamodb, table_setup, upgrade};
 use registrar_embedded::{CachedTable, FolderTable, ItemCache, Marker, MemoryTable};
 use registrar_http::{HttpOptions, ServerSettings};
 use registrar_settings::{AnySetting, Origin, Values, declared};
@@ -205,7 +205,9 @@ impl DataLocation {
             Self::Table { name, endpoint, region, create } => {
                 let connected = dynamodb::connect(name, endpoint.clone(), region.clone()).await?;
                 if *create {
-                    dynamodb::create_if_missing(&connected.table).await.map_err(|error| self.store_error(error))?;
+                    Box::pin(table_setup::create_to_serve(&connected.table))
+                        .await
+                        .map_err(|error| self.store_error(error))?;
                 }
                 let table =
                     ObservedTable { table: Arc::new(connected.table.clone()), observer: connected.credentials.clone() };

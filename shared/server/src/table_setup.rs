@@ -1,6 +1,7 @@
 //! Creates and looks up the DynamoDB table for a deployment that does not use the stack's `template.yaml`.
 
 use crate::dynamodb;
+use crate::trace::traced;
 use futures_util::future::LocalBoxFuture;
 use registrar_dynamodb::{DynamoDb, is_missing_table};
 use registrar_store::table::AttemptError;
@@ -85,6 +86,34 @@ impl TableSetup {
             StoreError::Refused(_, why) => format!("table {}: {why}", self.name),
             _ => format!("table {}: {error}", self.name),
         }
+    }
+}
+
+/// Creates a missing table for `serve --create-table`, with the protections of [`TableSetup::create`]. A table that is
+/// in use needs only the permission to read it. An empty one is protected, since an earlier start may have stopped.
+pub(crate) async fn create_to_serve(table: &DynamoDb) -> Result<(), StoreError> {
+    let store = Store::new(traced(Arc::new(table.clone())), Runtime::system());
+    match store.has_layout().await {
+        Ok(true) => return Ok(()),
+        Ok(false) => {}
+        Err(error) if is_missing_table(&error) => {
+            retry_while_busy(CREATION_PAUSES, async || table.create_protected().await).await?;
+            dynamodb::create_if_missing(table).await?;
+        }
+        Err(error) => return Err(error),
+    }
+
+    // Expiry could delete the items of another program.
+    if !store.has_layout().await? && !repeated(async || table.is_empty().await).await? {
+        return Ok(());
+    }
+    match repeated(async || table.protect().await).await {
+        // An emulator lacks these calls, and DynamoDB refuses one that another server has just made.
+        Err(error @ StoreError::Broken(_)) => {
+            tracing::warn!(%error, "the table may lack expiry or recovery; `registrar table create` turns them on");
+            Ok(())
+        }
+        protected => protected,
     }
 }
 

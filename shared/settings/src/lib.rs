@@ -16,5 +16,5 @@ mod values;
 
 pub use kinds::{Boolean, Choice, CommaEscape, Number, Parsed, SettingType, Text, TextOr, TomlForm};
 pub use setting::{AnySetting, Group, Readers, Setting, SettingInfo};
-pub use unknown::{nearest, unknown_variables};
+pub use unknown::{check_near_miss, check_variables, nearest, unknown_variables};
 pub use values::{InvalidReason, Origin, SettingError, Values};

@@ -1,7 +1,7 @@
-//! Warnings about names that no setting has. They never show a value, which may be a secret under a mistyped name.
+//! Warnings and errors about names that no setting has. They never show a value, which may be a secret under a mistyped name.
 
-use crate::declared;
 use crate::setting::{PREFIX, SettingInfo};
+use crate::{AnySetting, Values, declared};
 use std::ffi::OsString;
 
 /// The prefix that makes a client's variable apply to the source registry of an import.
@@ -25,6 +25,40 @@ pub fn unknown_variables(environment: impl IntoIterator<Item = (OsString, OsStri
     warnings
 }
 
+/// The fewest letters of a setting's name for which one edit proves a typing error.
+const MIN_LETTERS: usize = 5;
+
+/// Fails if an environment variable is a near miss, as [`check_near_miss`] defines it.
+pub fn check_variables(
+    environment: impl IntoIterator<Item = (OsString, OsString)>,
+    values: &Values,
+) -> Result<(), String> {
+    for (name, value) in environment {
+        let name = name.to_string_lossy();
+        let Some(rest) = name.strip_prefix(PREFIX) else { continue };
+        if declared::by_name(&name).is_none() && !value.is_empty() && !is_of_kubernetes(rest, &value.to_string_lossy())
+        {
+            check_near_miss(&name, values)?;
+        }
+    }
+    Ok(())
+}
+
+/// Fails if the unknown `name` is at most one edit from a setting for storage or access that `values` lacks. A server
+/// that ignored it would use other data, or let other callers in, than was meant.
+pub fn check_near_miss(name: &str, values: &Values) -> Result<(), String> {
+    let is_meant = |setting: &&dyn AnySetting| {
+        let known = plain(setting.about().name);
+        known.len() >= MIN_LETTERS
+            && values.origin(*setting).is_none()
+            && strsim::osa_distance(&plain(name), &known) <= 1
+    };
+    let Some(meant) = declared::of_storage_and_access().find(is_meant) else { return Ok(()) };
+
+    let meant = if name.starts_with(PREFIX) { meant.about().name.to_owned() } else { meant.about().key() };
+    Err(format!("{} is not a setting; write {meant}, or remove it", name.escape_debug()))
+}
+
 /// Whether a variable looks like one that Kubernetes sets in every pod for each service of its namespace. Those begin
 /// like ours if a service is called `registrar` or `registrar-ui`.
 fn is_of_kubernetes(name: &str, value: &str) -> bool {
@@ -45,7 +79,7 @@ pub fn nearest(name: &str, wanted: impl Fn(&SettingInfo) -> bool) -> Option<&'st
         let of = |known: &str| strsim::normalized_damerau_levenshtein(&name, &plain(known));
         of(about.name).max(about.confluent.map_or(0.0, of))
     };
-    let candidates = declared::all().map(crate::AnySetting::about).filter(|about| !about.is_hidden && wanted(about));
+    let candidates = declared::all().map(AnySetting::about).filter(|about| !about.is_hidden && wanted(about));
     candidates.map(|about| (likeness(about), about)).max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, about)| about)
 }
 

@@ -1,4 +1,4 @@
-"""A policy that cannot match, and a setting for access that an open server ignores, get a warning."""
+"""A new policy that can never apply is refused. A part that cannot match, and an ignored setting for access, get a warning."""
 import json
 import re
 
@@ -37,12 +37,13 @@ def secured(serve, registrar, tmp_path):
                      for words in ("admin --role administrator", "agency --role developer --group contractors"))
     server = serve("--data", tmp_path / "data")
 
-    def store(text):
+    def store(text, status=0):
         done = registrar("policy", "cedar", "-", "--url", server.url, env={"REGISTRAR_API_KEY": admin}, input=text)
-        said(done)
+        said(done, status)
         return done.stderr.splitlines()
 
     store.server = server
+    store.admin = Registry(server.url, {"Authorization": f"Bearer {admin}"})
     return store, Registry(server.url, {"Authorization": f"Bearer {agency}"})
 
 
@@ -56,27 +57,50 @@ def log_of_start(serve, tmp_path):
     return start
 
 
-def test_a_policy_gets_a_warning_exactly_if_it_cannot_match(secured):
+def import_policy(store, text):
+    store.admin.do("POST", "/x/restore", {"part": "policy", "value": {"cedar": text}})
+
+
+def test_a_policy_is_refused_exactly_if_it_cannot_match(secured):
     store, agency = secured
     agency.register(":.prod:pay-value", "int")
-    for condition in WORKING + FOR_OTHERS + MISTAKEN:
-        warnings = store('@id("hide") ' + forbid(condition))
-        assert bool(warnings) == (condition in MISTAKEN), condition
-        assert all("warning" in line and "table/hide" in line for line in warnings)
+    for condition in FOR_OTHERS + MISTAKEN + WORKING:
+        lines = store('@id("hide") ' + forbid(condition), 1 if condition in MISTAKEN else 0)
+        assert bool(lines) == (condition in MISTAKEN), condition
+        assert all("would never apply" in line and "table/hide" in line for line in lines)
         assert agency.ask("GET", "/subjects/:.prod:pay-value/versions")[0] == (403 if condition in WORKING else 200), condition
 
-    assert "role administrator alone" in store('forbid (principal, action == Action::"manageExporters", resource);')[0]
-    assert "all 100 warnings" in store(forbid(f'resource in Context::"{"a" * 900}"') * 100)[-1]
+    assert "role administrator alone" in store('forbid (principal, action == Action::"manageExporters", resource);', 1)[0]
+    for scope in 'principal == Principal::"agency", action, resource', 'principal, action, resource is Subject in Context::"prod"':
+        assert "would never apply" in store(f"forbid ({scope});", 1)[0]
+
+
+def test_a_policy_that_applies_in_spite_of_a_mistake_gets_a_warning(secured):
+    store, agency = secured
+    agency.register(":.prod:pay-value", "int")
+    for text in (forbid(f"{MISTAKEN[0]} || {WORKING[0]}"), forbid('resource in [Context::"prod", Context::".prod"]'),
+                 f"forbid (principal, action, resource is Subject) unless {{ {MISTAKEN[0]} }};",
+                 'forbid (principal, action in [Action::"manageExporters", Action::"readSubject"], resource);'):
+        [warning] = store(text)
+        assert "warning" in warning and agency.ask("GET", "/subjects/:.prod:pay-value/versions")[0] == 403, text
+
+    assert "all 100 warnings" in store(forbid(f'resource in Context::"{"a" * 900}" || {WORKING[0]}') * 100)[-1]
+
+
+def test_an_imported_policy_that_cannot_match_may_stay(secured):
+    store, _ = secured
+    import_policy(store, forbid(MISTAKEN[0]))
+    assert "warning" in store(forbid(WORKING[0]) + "\n" + forbid(MISTAKEN[0]))[0]
+    assert "would never apply" in store(forbid(MISTAKEN[0]) + forbid(MISTAKEN[1]), 1)[0]
 
 
 def test_the_advice_for_a_pattern_of_subjects_forbids_them(secured):
     store, agency = secured
     agency.register(":.prod:pay-value", "int")
-    store(forbid('resource == Context::".prod"'))
-    assert agency.ask("GET", "/subjects/:.prod:pay-value/versions")[0] == 200
+    assert "always false" in store(forbid('resource == Context::".prod"'), 1)[0]
 
-    [warning] = store(forbid('resource == Subject::":.prod:*"'))
-    by_context, by_name = re.findall("`(resource.*?)`", warning)
+    [refusal] = store(forbid('resource == Subject::":.prod:*"'), 1)
+    by_context, by_name = re.findall("`(resource.*?)`", refusal)
     for condition in by_context, by_name:
         assert not store(forbid(condition))
         assert agency.ask("GET", "/subjects/:.prod:pay-value/versions")[0] == 403
@@ -95,7 +119,7 @@ def test_the_longest_policy_that_is_stored_forbids_only_what_it_names(secured):
 
 def test_loading_warns_of_stored_policies_and_of_the_file(secured, log_of_start, tmp_path):
     store, _ = secured
-    store(forbid('resource in Context::"prod"'))
+    import_policy(store, forbid('resource in Context::"prod"'))
     store.server.stop()
     write(tmp_path, {"policy.cedar": forbid('principal == Principal::"agency"') + forbid(WORKING[0])})
     log = log_of_start("--data", "data", env={"REGISTRAR_POLICY_FILE": "policy.cedar"})

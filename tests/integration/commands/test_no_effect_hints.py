@@ -61,12 +61,13 @@ def test_a_setting_without_a_name_lists_the_contexts_that_it_leaves_out(orders):
 ])
 def test_a_rule_for_a_context_or_prefix_without_a_star_gets_a_pattern_that_guards_it(orders, given, guarded):
     said(orders("register :.prod:orders-value 1.avsc"))
-    added = said(orders(f"rules add --preset documented --subject {given}"))
-    pattern = re.search("matches no subject; '(.*?)' would match", added)[1]
+    is_refused = given.endswith(":") or given == ":.prod"
+    added = said(orders(f"rules add --preset documented --subject {given}"), 1 if is_refused else 0)
+    pattern = re.search(r"matches no subject.*; '?(\S+?)'? (?:would match|matches)", added)[1]
     assert f"'{pattern}' would match" in said(orders(f"subjects --subject {given}"))
 
     said(orders(f"register {guarded} 1.avsc"))
-    said(orders(f"rules set documented --subject {pattern}"))
+    said(orders(f"rules {'add --preset' if is_refused else 'set'} documented --subject {pattern}"))
     assert "content rule documented" in said(orders(f"register {guarded} 2.avsc"), 1)
 
 
@@ -142,7 +143,7 @@ def test_undelete_revives_no_rollback_on_a_server_that_ignores_its_filter(orders
     said(orders("delete orders-value@2"))
 
     refused = orders(f"undelete orders-value --url {older.url}")
-    assert refused.returncode == 2 and "--version" in refused.stderr
+    assert refused.returncode == 7 and "upgrade the server first" in refused.stderr
     assert json.loads(orders("versions orders-value --json").stdout) == [1]
 
 

@@ -98,6 +98,23 @@ def test_the_log_names_unknown_variables_and_keys(serve, config, tmp_path):
     ]
 
 
+@pytest.mark.parametrize(("line", "variables", "expected"), [
+    ('acess = "keys"', {}, "line 1: acess is not a setting; write access, or remove it"),
+    ('policy-file = "p"', {}, "policy-file is not a setting; write policy_file"),
+    ("", {"REGISTRAR_TABEL": SECRET}, "REGISTRAR_TABEL is not a setting; write REGISTRAR_TABLE"),
+])
+def test_a_near_miss_of_storage_or_access_stops_the_server(registrar, config, tmp_path, line, variables, expected):
+    done = registrar("serve", "--listen", "127.0.0.1:0", "--config", config(line), env=variables)
+    assert done.returncode == 2 and expected in done.stderr and SECRET not in done.stderr, done
+    assert not (tmp_path / "registrar-data").exists()
+
+
+def test_a_near_miss_of_a_short_name_or_of_a_given_setting_only_warns(serve, config, tmp_path):
+    with open(tmp_path / "log", "w") as log:
+        serve("--access", "anonymous", "--config", config('acess = "keys"'), env={"REGISTRAR_DATE": "today"}, log=log)
+    assert (tmp_path / "log").read_text().count("is not a setting and is ignored") == 2
+
+
 def test_a_command_warns_and_goes_on(serve, registrar):
     done = registrar("health", "--url", serve().url, env={"REGISTRAR_API_KYE": SECRET})
     assert (done.returncode, done.stdout) == (0, "healthy\n")

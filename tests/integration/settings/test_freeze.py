@@ -121,10 +121,10 @@ def test_axonops_behind_a_gateway_that_encodes_colons_is_not_called_frozen(peer)
 
 
 @pytest.mark.parametrize(("own", "shown"), [("", ":.:"), (":.team:", ":.team:")])
-def test_a_context_with_its_own_mode_only_gets_a_warning(peer, own, shown):
+def test_a_context_with_its_own_mode_is_named_and_fails_the_freeze(peer, own, shown):
     registry, freeze = peer("8.1.1")
     registry.modes[own] = "READWRITE"
-    assert re.search("stay writable by their own mode.*removes: (.*)", said(freeze(GLOBAL)))[1] == shown
+    assert re.search("stay writable by their own mode.*removes: (.*)", said(freeze(GLOBAL), 1))[1] == shown
 
 
 def test_a_frozen_default_context_does_not_confirm_a_global_freeze(peer):

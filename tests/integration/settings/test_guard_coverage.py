@@ -83,11 +83,12 @@ def test_a_setting_misses_exactly_the_scopes_that_it_reports(serve, registrar, s
         registry.do("PUT", f"/mode/{scope}", {"mode": chance.choice(VALUES["mode"]) if member == "mode" else "READWRITE"})
 
     value = json.dumps(VALUES[member][0]).strip('"')
-    report = said(registrar(setting, outer, "--set", value if member == "mode" else f"{member}={value}", "--url", registry.url))
+    done = registrar(setting, outer, "--set", value if member == "mode" else f"{member}={value}", "--url", registry.url)
     within = [scope for scope in witnesses if outer in (GLOBAL, context_of(scope))]
     missed = {scope for scope in within if not meets(registry, witnesses[scope], member)}
     expected = missed & set(own[setting])
     assert all(context_of(scope) in expected for scope in missed - expected)
+    report = said(done, 1 if member == "mode" and expected else 0)
 
     warning = re.search(r"(?:removes|misses (\d+) scopes? with \w+ own configuration): ([^;\n]*)", report)
     named = set(re.findall(r":\.[^, ]*", warning[2])) if warning else set()
@@ -95,6 +96,11 @@ def test_a_setting_misses_exactly_the_scopes_that_it_reports(serve, registrar, s
         assert named == expected
     else:
         assert named <= expected and (int(warning[1]), len(named)) == (len(expected), min(5, len(expected)))
+
+
+def guards_nothing(pattern):
+    """Whether a rule's pattern names a context alone, the scope without subjects, or .prod in a wrong spelling."""
+    return pattern.endswith(":") or pattern.startswith((GLOBAL, ":prod:", ".prod:"))
 
 
 def counts_in(text):
@@ -118,6 +124,9 @@ def test_a_pattern_counts_the_subjects_that_are_refused_or_copied(serve, registr
 
     done = registrar("rules", "add", "--preset", "documented", "--subject", pattern, "--url", registry.url)
     refused = [subject for subject in subjects if register(registry, subject, "long") != 200]
+    if guards_nothing(pattern):
+        assert "matches no subject" in said(done, 1) and not refused
+        return
     assert counts_in(said(done)) == counts_in(text_of(registry.page("settings"))) == {pattern: len(refused)}
     assert len(done.stderr.splitlines()) == 1 and not (refused and "warning" in done.stderr)
     assert [subject for subject in subjects if "documented" in registry.page(f"settings?scope={subject}")] == refused
@@ -161,8 +170,8 @@ def test_the_reference_has_the_meaning_of_each_form(serve, registrar, tmp_path, 
         registry.settle()
     assert ("refused" if created.returncode else described(standby.get("/subjects"))) == in_exporter
 
-    said(registrar("rules", "add", "--preset", "documented", "--subject", form, "--url", server.url))
-    assert described(subject for subject in subjects if register(registry, subject, "long") != 200) == in_rule
+    said(registrar("rules", "add", "--preset", "documented", "--subject", form, "--url", server.url), 1 if in_rule == "refused" else 0)
+    assert described(subject for subject in subjects if register(registry, subject, "long") != 200) == in_rule.replace("refused", "nothing")
 
     server.stop()
     key = registrar("keys", "create", "--data", "data", "--principal", "ann", "--role", f"viewer={form}")
@@ -191,7 +200,7 @@ def test_a_mode_or_rule_on_an_alias_says_that_it_has_no_effect(online, has_versi
     assert online("config", GLOBAL, "--level", "NONE").stderr == ""
     for line in ["config old --level FULL", "mode old --set READONLY", "rules add --preset documented --subject old",
                  "rules set documented --subject o*"]:
-        assert re.search("no effect.* old is an alias.* new", said(online(*line.split()))), line
+        assert re.search("no effect.* old is an alias.* new", said(online(*line.split()), 1 if "READONLY" in line else 0)), line
     assert "have no effect. Only those of subject new" in text_of(registry.page("settings?scope=old"))
     assert register(registry, "old", "long") == 200
 
@@ -284,6 +293,6 @@ def test_no_report_makes_a_request_for_each_subject(serve, registrar, stub, clos
         (["mode", GLOBAL, "--set", "READONLY"], ", ".join(sorted(f":.:s{number}" for number in range(size)))),
     ]:
         proxy.requests.clear()
-        assert expected in said(registrar(*words, "--url", proxy.url))
+        assert expected in said(registrar(*words, "--url", proxy.url), 1 if "READONLY" in words else 0)
         print(f"{' '.join(words)[:50]}: {len(proxy.requests)} requests for {size} subjects")
         assert len(proxy.requests) < 150 + size / 100

@@ -76,7 +76,35 @@ def test_a_freeze_names_what_it_misses(online):
     said(online("mode", ":.closed:", "--set", "READONLY"))
     said(online("config", ":.team:b", "--level", "FULL"))
     for scope, missed in ((GLOBAL, ":.:, :.open:, :.team:a"), (":.team:", ":.team:a")):
-        assert re.search("stay writable .*removes: (.*)", said(online("mode", scope, "--set", "READONLY")))[1] == missed
+        assert re.search("stay writable .*removes: (.*)", said(online("mode", scope, "--set", "READONLY"), 1))[1] == missed
+        assert Http(online.url).get(f"/mode/{scope}").json == {"mode": "READONLY"}
+
+
+def test_freezing_an_alias_fails_while_its_target_is_writable(online):
+    said(online("config", "old", "--set", "alias=new"))
+    assert "new stays writable" in said(online("mode", "old", "--set", "READONLY"), 1)
+    said(online("mode", "new", "--set", "READONLY"))
+    said(online("mode", "old", "--set", "READONLY"))
+
+
+@pytest.mark.parametrize(("pattern", "meant"), [(":prod:*", ":.prod:*"), (".prod:pay-*", ":.prod:pay-*"), (":.prod:", ":.prod:*"), (":.__GLOBAL:*", ":*:*")])
+def test_a_rule_for_a_misspelled_context_is_refused(online, pattern, meant):
+    assert register(Http(online.url), ":.prod:pay-value", "long").status == 200
+    assert meant in said(online("rules", "add", "one", "--preset", "documented", "--subject", pattern), 1)
+    assert Http(online.url).get("/config/validation/rules").json == []
+
+
+def test_a_rule_passes_if_its_pattern_can_match_or_is_not_new(online, serve):
+    add = ["rules", "add", "--preset", "documented", "--subject"]
+    said(online(*add, ":prod:*", "early"))
+    for subject in ":.prod:pay-value", ":.team:a", ":team:a":
+        assert register(Http(online.url), subject, "long").status == 200
+    said(online(*add, ":team:*", "literal"))
+    said(online("rules", "set", "early", "--subject", ":prod:*", "--subject", "future-*"))
+
+    copy = serve().url
+    said(online("import", "--from", online.url, "--url", copy))
+    assert Http(copy).get("/config/validation/rules").json == Http(online.url).get("/config/validation/rules").json
 
 
 def test_a_rule_names_what_it_misses(online):

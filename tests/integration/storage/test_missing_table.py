@@ -1,4 +1,5 @@
 """The commands that work on a table, in a new account, in the wrong region, and after a stack was deleted."""
+import boto3
 import pytest
 
 from serve.http_client import Http
@@ -50,3 +51,14 @@ def test_the_first_key_of_an_empty_table_names_the_table_that_its_stack_has_left
     assert "ExistingTable" not in notes(kept)
     advice = notes(new, stub(failing(dynamodb, "ListTables", [{"__type": "AccessDeniedException"}])).url)
     assert "has no schemas" in advice and "AccessDenied" in advice
+
+
+def test_a_table_that_serve_creates_is_protected(serve, dynamodb):
+    serve("--table", "protected", "--create-table", "--endpoint", dynamodb, "--region", "us-east-1")
+    client = boto3.client("dynamodb", endpoint_url=dynamodb, region_name="us-east-1", aws_access_key_id="test", aws_secret_access_key="test")
+    table = {"TableName": "protected"}
+
+    assert client.describe_table(**table)["Table"]["DeletionProtectionEnabled"]
+    assert client.describe_time_to_live(**table)["TimeToLiveDescription"]["AttributeName"] == "expires"
+    recovery = client.describe_continuous_backups(**table)["ContinuousBackupsDescription"]["PointInTimeRecoveryDescription"]
+    assert recovery["PointInTimeRecoveryStatus"] == "ENABLED"

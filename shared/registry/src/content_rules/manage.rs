@@ -40,6 +40,10 @@ impl Registry {
         check_room(std::slice::from_ref(rule))?;
         self.admit_holding(MAX_BYTES).await;
         registrar_content_rules::verify(rule).map_err(ContentRuleError::Invalid)?;
+        if !self.is_restoring() {
+            Box::pin(self.check_patterns(rule)).await?;
+        }
+
         let name = rule.name.as_str();
         let change = |rules: &mut Vec<ContentRule>| {
             match rules.binary_search_by(|other| other.name.cmp(&rule.name)) {

@@ -5,6 +5,7 @@ mod affected_imports;
 mod enforce;
 mod error;
 mod manage;
+mod patterns;
 mod review;
 
 pub use error::ContentRuleError;

@@ -3,10 +3,10 @@
 use super::*;
 
 fn parse(bytes: &[u8]) -> Result<(Values, Vec<String>), String> {
-    let mut warnings = Vec::new();
+    let mut ignored = IgnoredKeys::default();
     Ok((
-        ConfigFile { path: Path::new("etc/r.toml"), text: str::from_utf8(bytes).unwrap() }.values(&mut warnings)?,
-        warnings,
+        ConfigFile { path: Path::new("etc/r.toml"), text: str::from_utf8(bytes).unwrap() }.values(&mut ignored)?,
+        ignored.warnings,
     ))
 }
 

@@ -23,7 +23,7 @@ settings! {
     /// The table is in this region. It overrides the region of the AWS configuration. It applies only to a DynamoDB table.
     REGISTRAR_REGION: Text = Text::of("an AWS region"), flag("REGION");
 
-    /// The server creates the table if it is missing. It applies only to a DynamoDB table.
+    /// The server creates a missing DynamoDB table, with the protections that `registrar table create` gives it.
     REGISTRAR_CREATE_TABLE: Boolean = Boolean { default: false }, switch(), read_by(Serve);
 
     /// The table is a replica of one in another region, so this server refuses every write.

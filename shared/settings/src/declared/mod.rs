@@ -64,3 +64,18 @@ pub fn all() -> impl Iterator<Item = &'static dyn AnySetting> {
 pub fn by_name(name: &str) -> Option<&'static dyn AnySetting> {
     all().find(|setting| setting.about().name == name)
 }
+
+/// Returns the settings that decide which data a server uses, and who may use the server.
+pub(crate) fn of_storage_and_access() -> impl Iterator<Item = &'static dyn AnySetting> {
+    let storage: [&'static dyn AnySetting; 8] = [
+        &REGISTRAR_DATA,
+        &REGISTRAR_IN_MEMORY,
+        &REGISTRAR_TABLE,
+        &REGISTRAR_ENDPOINT,
+        &REGISTRAR_REGION,
+        &REGISTRAR_CREATE_TABLE,
+        &REGISTRAR_REPLICA,
+        &REGISTRAR_KEY_FILE,
+    ];
+    storage.into_iter().chain(access::GROUP.settings.iter().copied())
+}

@@ -9,7 +9,7 @@ use crate::entries::{EntryKey, EntryKind, HISTORY, text, without};
 use crate::finding::{Finding, FindingKind};
 use crate::inventory::{IMPORT, Inventory, shown};
 use crate::origins::one_subject;
-use registrar_client::calls::{self, key_registry, rules};
+use registrar_client::calls::{self, key_registry};
 use registrar_client::view::is_refusal;
 use registrar_client::{Call, Failure};
 use registrar_model::{Subject, SubjectGlob};
@@ -213,8 +213,8 @@ pub(super) fn counterpart<'a>(key: &EntryKey, source: &Inventory, target: &'a In
 
 /// Builds the request that creates, undeletes or soft-deletes one entry on the target.
 ///
-/// Content rules use their ordinary route, and so do KEKs and DEKs without a history, which is their original time and
-/// author. All other entries are created through registrar's restore route.
+/// KEKs and DEKs use their ordinary route unless they have a history, which is their original time and author.
+/// All other entries are created through registrar's restore route.
 fn request_for_step(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
     let subject = shown(&key.scope);
     let kek_name = text(&entry["kekName"]);
@@ -235,7 +235,6 @@ fn request_for_step(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAn
             key_registry::delete_dek(kek_name, subject, version).with("algorithm", algorithm)
         }
         EntryKind::Dek if history.is_none() => key_registry::create_dek(kek_name, subject, value).read_as(),
-        EntryKind::Rule => rules::add(value).read_as(),
         kind => {
             let number = entry.get("draft").or(entry.get("epoch"));
             calls::restore(

@@ -55,7 +55,7 @@ pub(crate) static PUT: Route = Route::put(
         success: Success::json("The new policy.", Named(api::Policy::NAME)),
     },
 )
-.details("A `Warning` header names the custom policies and entities that cannot match. They are stored all the same.")
+.details("A new custom policy that can never apply is refused. A `Warning` header names the parts of the others that cannot match.")
 .named_body(api::Policy::NAME, r#"{"grants":{"group:jwt:corp:orders":["developer=orders-*"]}}"#)
 .errors(&[PolicyChanged])
 .no_store();
@@ -71,6 +71,11 @@ async fn put(call: Call) -> HandlerResult {
         None
     } else {
         let policies = Policies::parse(&[("table", &request.cedar)]).map_err(invalid)?;
+        if !policies.warnings().is_empty() && !call.registry().is_restoring() {
+            // A stored text that this release cannot parse has no policy that could stay.
+            let stored = Policies::parse(&[("table", &call.registry().store().policy().await?.cedar)]).ok();
+            policies.check_each_applies(stored.as_deref()).map_err(invalid)?;
+        }
         warnings::about_policies(policies.warnings())
     };
 

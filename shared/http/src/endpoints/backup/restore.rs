@@ -7,6 +7,7 @@ use super::GROUP;
 use super::keys::{self, demand_administrator};
 use crate::endpoints::access::policy;
 use crate::endpoints::associations::routes as associations;
+use crate::endpoints::content_rules::routes as content_rules;
 use crate::endpoints::drafts::routes as drafts;
 use crate::endpoints::key_registry::{deks, keks};
 use crate::endpoints::states::routes as states;
@@ -47,10 +48,11 @@ enum Part {
     Key,
     Policy,
     Ids,
+    Rule,
 }
 
 fn parts() -> Vec<&'static str> {
-    vec!["version", "state", "deletion", "draft", "association", "kek", "dek", "key", "policy", "ids"]
+    vec!["version", "state", "deletion", "draft", "association", "kek", "dek", "key", "policy", "ids", "rule"]
 }
 
 static HISTORY: Type = Type {
@@ -147,6 +149,8 @@ const ERRORS: &[ErrorCode] = &[
     ErrorCode::TooManyDeks,
     ErrorCode::TooManyDrafts,
     ErrorCode::ContentRuleBroken,
+    ErrorCode::ContentRuleExists,
+    ErrorCode::InvalidContentRule,
     ErrorCode::LegacyIncompatible,
     ErrorCode::Incompatible,
     ErrorCode::AssociationExists,
@@ -204,6 +208,7 @@ async fn restore(call: Call) -> HandlerResult {
         Part::Kek => &keks::CREATE,
         Part::Dek => &deks::CREATE,
         Part::Policy => &policy::PUT,
+        Part::Rule => &content_rules::ADD,
         Part::Ids => return super::ids::reserve(&call).await.map(|()| HandlerOutput::with("")),
         Part::Key => return keys::restore(&call).await.map(|()| HandlerOutput::with("")),
     };
