@@ -71,6 +71,24 @@ impl Config {
         .completed_by(above)
     }
 
+    /// Removes the members that [`Self::completed_by`] would fill with the same value from `top`.
+    #[must_use]
+    pub fn without_those_of(self, top: &Self) -> Self {
+        fn unless_equal<T: PartialEq>(own: Option<T>, top: Option<&T>) -> Option<T> {
+            own.filter(|own| Some(own) != top)
+        }
+
+        Self {
+            normalize: unless_equal(self.normalize, top.normalize.as_ref()),
+            validate_fields: unless_equal(self.validate_fields, top.validate_fields.as_ref()),
+            validate_new_schemas: unless_equal(self.validate_new_schemas, top.validate_new_schemas.as_ref()),
+            validate_rules: unless_equal(self.validate_rules, top.validate_rules.as_ref()),
+            policy: unless_equal(self.policy, top.policy.as_ref()),
+            compatibility_group: unless_equal(self.compatibility_group, top.compatibility_group.as_ref()),
+            ..self
+        }
+    }
+
     /// The names of the members that this configuration has and another lacks, aliases aside.
     pub fn members_missing_in(&self, other: &Self) -> Vec<&'static str> {
         let set = |config: &Self| {
@@ -135,6 +153,19 @@ pub struct ConfigUpdate {
 }
 
 impl ConfigUpdate {
+    /// Whether the update sets or clears every member, and so replaces a configuration as a whole, as a copy does.
+    pub fn is_whole(&self) -> bool {
+        let texts = [&self.alias, &self.alias_for_deks, &self.compatibility_group];
+        let switches = [&self.normalize, &self.validate_fields, &self.validate_new_schemas, &self.validate_rules];
+
+        !texts.contains(&&Update::Keep)
+            && !switches.contains(&&Update::Keep)
+            && self.level != Update::Keep
+            && self.policy != Update::Keep
+            && ![&self.default_metadata, &self.override_metadata].contains(&&Update::Keep)
+            && ![&self.default_rule_set, &self.override_rule_set].contains(&&Update::Keep)
+    }
+
     /// Returns the configuration `old` with this update applied. A blank alias or compatibility group becomes `None`
     /// (rest-api.md §3.9).
     pub fn apply(self, old: Config) -> Config {

@@ -231,6 +231,8 @@ pub enum DeniedOperation {
     NotReadWrite(Subject),
     /// An import names a schema id that another schema in the subject's context already has.
     OverwriteId(Subject, SchemaId),
+    /// An import names the number of a soft-deleted version with another id, which records may still carry.
+    OverwriteDeleted(Subject, Version, SchemaId),
     /// The context has no schema id left in the server's range, or would have none after a reservation. Ids are never
     /// reused, so importing the range's last id uses it up.
     IdsUsedUp(Subject, IdRange),

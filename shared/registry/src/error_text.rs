@@ -245,6 +245,10 @@ fn denied(reason: &DeniedOperation) -> String {
             let context = subject.context().qualified();
             format!("Overwrite new schema with id {id} in context {context} is not permitted.")
         }
+        DeniedOperation::OverwriteDeleted(subject, version, id) => format!(
+            "Version {version} of {subject} is soft-deleted, and records may still carry its id {id}; to replace it, delete it \
+             permanently first"
+        ),
         DeniedOperation::IdsUsedUp(subject, range) if *range == IdRange::ALL => {
             format!("No schema ids are left in context {}", subject.context().as_str())
         }

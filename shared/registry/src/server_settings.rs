@@ -16,6 +16,8 @@ pub struct Settings {
     pub values: Values,
     /// Compatibility level where none is set.
     pub default_level: Level,
+    /// Whether the server behaves as Confluent's does where registrar's default is safer.
+    pub exact_confluent: bool,
     /// Whether modes may be changed.
     pub mode_mutability: bool,
     /// Whether a subject inherits each configuration option that it does not set. If not, the nearest configuration
@@ -92,6 +94,7 @@ impl Settings {
         Self {
             values: values.clone(),
             default_level: values.get(&declared::REGISTRAR_COMPATIBILITY_LEVEL),
+            exact_confluent: values.get(&declared::REGISTRAR_EXACT_CONFLUENT),
             mode_mutability: values.get(&declared::REGISTRAR_MODE_MUTABILITY),
             inherits_config: values.get(&declared::REGISTRAR_INHERIT_CONFIG),
             validate_fields: values.get(&declared::REGISTRAR_VALIDATE_FIELDS),

@@ -148,6 +148,12 @@ impl SubjectState {
             .unwrap_or_default()
     }
 
+    /// Returns the inherited members that do not apply to the subject once it has a configuration of its own.
+    pub(crate) fn hidden_by_own_config(&self) -> Config {
+        let top = self.with_global_defaults(&Config::default());
+        Config::default().inheriting(&self.inherited_config()).without_those_of(&top)
+    }
+
     /// Returns the default and override metadata and rules that the configuration in force adds to every schema.
     pub(crate) fn contract(&self) -> Contract<'_> {
         let inherited = || self.middle().config.as_deref().or(self.shared.global.config.as_deref());

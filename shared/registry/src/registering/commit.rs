@@ -185,15 +185,20 @@ impl Registry {
     }
 
     /// Refuses an import whose id belongs to another schema. If the import overwrites a version that has another id,
-    /// the caller also needs the permission to delete permanently.
+    /// the caller also needs the permission to delete permanently, and must name that id if the version is soft-deleted.
     pub(super) fn check_import(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<(), Abort> {
         let Registration { state, candidate, .. } = registration;
         let Some(id) = registration.import else { return Ok(()) };
         if reads.taken_by.is_some_and(|hash| hash != candidate.keys().hash) {
             return Err(DeniedOperation::OverwriteId(state.subject.clone(), id).into());
         }
-        if reads.overwritten.as_ref().is_some_and(|row| row.id != id) {
-            self.require_permission(Action::DeletePermanently, Resource::Subject(&state.subject))?;
+        let Some(row) = reads.overwritten.as_ref().filter(|row| row.id != id) else { return Ok(()) };
+        self.require_permission(Action::DeletePermanently, Resource::Subject(&state.subject))?;
+
+        // A request that names the old id replaces it on purpose.
+        if !row.is_live(&state.head) && self.expectation.id.is_none() && !self.settings.exact_confluent {
+            restart_unless(row.created_at_revision <= state.head.revision)?;
+            return Err(DeniedOperation::OverwriteDeleted(state.subject.clone(), row.version, row.id).into());
         }
         Ok(())
     }

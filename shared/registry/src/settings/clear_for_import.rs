@@ -1,5 +1,5 @@
 //! Prepares a subject, a context or the registry for the switch to IMPORT mode (rest-api.md §6.5 step 6). It must have
-//! no live version, and its soft-deleted versions are deleted permanently.
+//! no live version. Only with `REGISTRAR_EXACT_CONFLUENT` are its soft-deleted versions deleted permanently.
 //!
 //! For one subject it is one write, together with the mode. For a wider scope all subjects are checked before any is
 //! cleared, and the mode changes last. A registration that commits before that stays, as it would have with `force`.
@@ -15,8 +15,8 @@ use registrar_model::{ChangeKind, Mode, Subject};
 use registrar_store::{Effect, ListedState, clear_subject};
 
 impl Registry {
-    /// Empties a context, or the whole registry, before it switches to IMPORT mode. It refuses if a subject has a live
-    /// version or a referrer. Otherwise it deletes all soft-deleted versions permanently.
+    /// Refuses to switch a context, or the whole registry, to IMPORT mode if a subject has a live version. With
+    /// `REGISTRAR_EXACT_CONFLUENT`, it deletes all soft-deleted versions permanently, or refuses if one has a referrer.
     pub(crate) async fn clear_for_import(&self, target: &SettingTarget) -> Result<(), RegistryError> {
         let contexts = match target {
             SettingTarget::Context(subject) => vec![subject.context().clone()],
@@ -32,6 +32,10 @@ impl Registry {
                     None => {}
                 }
             }
+        }
+
+        if !self.settings.exact_confluent {
+            return Ok(());
         }
 
         // A refusal names the subject, so it has to be readable, too.
@@ -111,7 +115,7 @@ impl Registry {
     }
 
     /// Refuses the switch to IMPORT mode if the subject has a live version.
-    async fn check_no_live_version(&self, state: &SubjectState) -> Result<(), Abort> {
+    pub(super) async fn check_no_live_version(&self, state: &SubjectState) -> Result<(), Abort> {
         if state.head.live == 0 {
             return Ok(());
         }

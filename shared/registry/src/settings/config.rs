@@ -131,9 +131,25 @@ impl Registry {
         }
         let target = SettingTarget::of(target);
         let _lock = self.lock_target(&target).await?;
-        let change = |old: Option<Config>| Some(update.clone().apply(old.unwrap_or_default()));
+        let change = |old, inherited| Some(self.updated(update.clone(), old, inherited));
         let changed = self.retry("change a configuration", || self.change_config(&target, change)).await?;
         Ok((changed.new.unwrap_or_default(), changed.lost))
+    }
+
+    /// Applies `update` to a scope's `old` configuration. A configuration hides the `inherited` members, so a first one
+    /// begins as a copy of them, and one that loses its level gets the inherited level.
+    fn updated(&self, update: ConfigUpdate, old: Option<Config>, inherited: Config) -> Config {
+        if self.settings.exact_confluent || self.settings.inherits_config || update.is_whole() {
+            return update.apply(old.unwrap_or_default());
+        }
+
+        let inherited_level = inherited.level;
+        let clears_level = update.level == Update::Clear;
+        let mut new = update.apply(old.unwrap_or(inherited));
+        if clears_level {
+            new.level = inherited_level;
+        }
+        new
     }
 
     /// Removes the configuration of `target`, and returns it with its level filled in. It fails if a subject or context
@@ -142,7 +158,7 @@ impl Registry {
         let subject = target.cloned();
         let target = SettingTarget::of(target);
         let _lock = self.lock_target(&target).await?;
-        let changed = self.retry("delete a configuration", || self.change_config(&target, |_| None)).await?;
+        let changed = self.retry("delete a configuration", || self.change_config(&target, |_, _| None)).await?;
         match (changed.old, target) {
             (Some(old), _) => Ok(self.with_level(old)),
             (None, SettingTarget::Top | SettingTarget::Global) => Ok(self.with_level(Config::default())),
@@ -151,11 +167,12 @@ impl Registry {
     }
 
     /// Makes one attempt to replace the target's own configuration with the result of `change`. `None` stands for no
-    /// configuration. Nothing is written if the target has none before and none after.
+    /// configuration. `change` also gets the inherited members that a configuration of the target hides. Nothing is
+    /// written if the target has none before and none after.
     async fn change_config(
         &self,
         target: &SettingTarget,
-        change: impl Fn(Option<Config>) -> Option<Config>,
+        change: impl Fn(Option<Config>, Config) -> Option<Config>,
     ) -> Result<ConfigChange, Abort> {
         match target {
             SettingTarget::Subject(subject) => self.change_subject_config(subject, change).await,
@@ -168,12 +185,13 @@ impl Registry {
     async fn change_scope_config(
         &self,
         target: &SettingTarget,
-        change: impl Fn(Option<Config>) -> Option<Config>,
+        change: impl Fn(Option<Config>, Config) -> Option<Config>,
     ) -> Result<ConfigChange, Abort> {
         let settings = self.scope_settings(target).await?;
         let old = settings.own().config.as_deref().cloned();
         self.check_config_precondition(old.as_ref())?;
-        let new = change(old.clone());
+        let above = if *target == SettingTarget::Global { None } else { settings.global().config.as_deref() };
+        let new = change(old.clone(), above.map(|above| Config::default().inheriting(above)).unwrap_or_default());
         check_size(new.as_ref())?;
 
         let needs_write = new.is_some() || old.is_some();
@@ -201,12 +219,12 @@ impl Registry {
     async fn change_subject_config(
         &self,
         subject: &Subject,
-        change: impl Fn(Option<Config>) -> Option<Config>,
+        change: impl Fn(Option<Config>, Config) -> Option<Config>,
     ) -> Result<ConfigChange, Abort> {
         let state = self.subject_state(subject).await?;
         let old = state.head.config.as_deref().cloned();
         self.check_config_precondition(old.as_ref())?;
-        let new = change(old.clone());
+        let new = change(old.clone(), state.hidden_by_own_config());
         check_size(new.as_ref())?;
 
         if new.is_none() && old.is_none() {

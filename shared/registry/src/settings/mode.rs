@@ -38,8 +38,8 @@ impl Registry {
     }
 
     /// Sets the mode of `target`, or removes it with `Update::Clear`. `Update::Keep` means that the request names no
-    /// mode, which is error 42204. Without `force`, a switch to IMPORT is refused if there are live versions, and
-    /// deletes the soft-deleted ones permanently.
+    /// mode, which is error 42204. Without `force`, a switch to IMPORT is refused if there are live versions. With
+    /// `REGISTRAR_EXACT_CONFLUENT`, it then also deletes the soft-deleted ones permanently.
     pub async fn set_mode(
         &self,
         target: Option<&Subject>,
@@ -79,7 +79,10 @@ impl Registry {
         self.check_mode_precondition(state.head.mode)?;
         self.sweep_first(subject, &state.head).await?;
         if mode == Some(Mode::Import) && state.mode() != Mode::Import && !force && state.head.total > 0 {
-            return self.clear_subject(&state, Mode::Import).await;
+            if self.settings.exact_confluent {
+                return self.clear_subject(&state, Mode::Import).await;
+            }
+            self.check_no_live_version(&state).await?;
         }
         if state.head.mode == mode {
             return Ok(());
