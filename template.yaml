@@ -39,7 +39,7 @@ Parameters:
     Description: "Whether Java clients get only the members of a response that those before 6.0.3 and 6.1.2 know: docs/guides/clients.md#old-clients." }
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether new versions need a subject of 1 to 249 letters, digits, dots, underscores and hyphens." }
-  IdsBy: { Type: String, Default: context, AllowedValues: [context, subject],
+  IdsBy: { Type: String, Default: subject, AllowedValues: [context, subject],
     Description: "Whether a read by id needs a permission on the context, or on a subject that uses the id." }
   AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600,
     Description: "Seconds for which keys and policies are cached. This saves table reads, but delays a revocation by as much." }

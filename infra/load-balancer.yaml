@@ -37,7 +37,7 @@ Parameters:
   SelfApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   OldClients: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
-  IdsBy: { Type: String, Default: context, AllowedValues: [context, subject] }
+  IdsBy: { Type: String, Default: subject, AllowedValues: [context, subject] }
   AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600 }
   MaxStalenessSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 300 }
   AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500 }

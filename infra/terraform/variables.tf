@@ -177,7 +177,7 @@ variable "ui_dashboard_url" {
 variable "ids_by" {
   description = "Whether a read by id needs a permission on the context, or on a subject."
   type        = string
-  default     = "context"
+  default     = "subject"
   validation {
     condition     = contains(["context", "subject"], var.ids_by)
     error_message = "Use context or subject."

@@ -122,6 +122,9 @@ async fn explain_refusal(
     review: &Review,
     style: Style,
 ) -> (Vec<String>, Option<SchemaReport>) {
+    if refused.is_fetch() {
+        return (vec![refused.message.clone()], None);
+    }
     let Some(lookup) = FailedLookup::of(&Subject::parse(subject), refused) else {
         return (vec![refused.message.clone(), "Its schema is not kept.".to_owned()], None);
     };

@@ -49,6 +49,11 @@ impl EffectivePermissions {
         matches!(self.own_verdict(action, resource), CustomVerdict::Forbid(_))
     }
 
+    /// Whether a custom policy permits the action on the resource, whatever the principal's roles are.
+    pub fn permit(&self, action: Action, resource: Resource<'_>) -> bool {
+        matches!(self.own_verdict(action, resource), CustomVerdict::Permit(_))
+    }
+
     /// Returns the reasons for the result of [`EffectivePermissions::allow`] as sentences, such as "The role viewer
     /// permits it."
     pub fn explain(&self, action: Action, resource: Resource<'_>) -> Vec<String> {

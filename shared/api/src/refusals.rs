@@ -24,7 +24,8 @@ pub struct Refusals {
 pub struct RefusedRequest {
     /// A hash that identifies this group of equal requests.
     pub id: String,
-    /// The kind of request that was refused: `registration` or `lookup`.
+    /// The kind of request that was refused: `registration`, `lookup`, or `fetch` for a schema id that is hidden from
+    /// the principal. Only administrators see the last kind.
     pub operation: String,
     /// The principal that sent the request, or `anonymous`.
     pub principal: String,
@@ -55,6 +56,14 @@ pub struct RefusedRequest {
 }
 
 impl RefusedRequest {
+    /// The `operation` of a request for a schema id that is hidden from its principal.
+    pub const FETCH: &'static str = "fetch";
+
+    /// Whether the request has asked for a hidden schema id, and so has sent no schema.
+    pub fn is_fetch(&self) -> bool {
+        self.operation == Self::FETCH
+    }
+
     /// Returns the schema of the refused request, or `None` if the registry has not recorded its text.
     pub fn schema(&self) -> Option<SchemaString<'static>> {
         let schema = self.schema.clone()?.into();
@@ -62,8 +71,12 @@ impl RefusedRequest {
         Some(SchemaString { schema, schema_type, references: self.references.clone(), ..SchemaString::default() })
     }
 
-    /// Whether the request was refused because its schema or its subject was not found.
+    /// Whether a registration or lookup was refused because its schema or its subject was not found.
     pub fn is_miss(&self) -> bool {
-        matches!(ErrorCode::from_number(self.error_code), Some(ErrorCode::SchemaNotFound | ErrorCode::SubjectNotFound))
+        !self.is_fetch()
+            && matches!(
+                ErrorCode::from_number(self.error_code),
+                Some(ErrorCode::SchemaNotFound | ErrorCode::SubjectNotFound)
+            )
     }
 }

@@ -29,11 +29,12 @@ struct PermissionCheck {
     result: bool,
 }
 
-/// Whether a permission check asks if an action is allowed, or if a policy explicitly forbids it.
+/// Whether a permission check asks if an action is allowed, or if a policy explicitly forbids or permits it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PermissionTest {
     Allow,
     Forbid,
+    Permit,
 }
 
 impl PermissionTest {
@@ -41,6 +42,7 @@ impl PermissionTest {
         match self {
             Self::Allow => permissions.allow(action, resource),
             Self::Forbid => permissions.forbid(action, resource),
+            Self::Permit => permissions.permit(action, resource),
         }
     }
 }

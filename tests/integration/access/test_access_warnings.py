@@ -142,7 +142,7 @@ def test_an_open_server_names_the_settings_that_it_ignores(log_of_start, tmp_pat
     grants = {"user:ann": ["viewer"]}
     write(tmp_path, {"users": "ann:$2y$05$" + "." * 53, "grants.json": grants, "policy.cedar": forbid(WORKING[0])})
     (tmp_path / "users").chmod(0o600)
-    leaving_open = {"REGISTRAR_REQUIRE_APPROVAL": "true", "REGISTRAR_IDS_BY": "subject", "REGISTRAR_REQUESTS_PER_SECOND": "5"}
+    leaving_open = {"REGISTRAR_REQUIRE_APPROVAL": "true", "REGISTRAR_REQUESTS_PER_SECOND": "5"}
     settings = leaving_open | {
         "REGISTRAR_HTPASSWD_FILE": "users", "REGISTRAR_GRANTS": json.dumps(grants), "REGISTRAR_GRANTS_FILE": "grants.json",
         "REGISTRAR_POLICY_FILE": "policy.cedar", "REGISTRAR_ANONYMOUS_READ": "true", "REGISTRAR_PROXIES": "127.0.0.1",
@@ -150,4 +150,4 @@ def test_an_open_server_names_the_settings_that_it_ignores(log_of_start, tmp_pat
     assert ignored(settings, "--access", "anonymous") == set(settings)
     assert ignored(leaving_open) == set(leaving_open)
     assert not ignored(settings)
-    assert not ignored({"REGISTRAR_ANONYMOUS_READ": "false", "REGISTRAR_IDS_BY": "context"}, "--access", "anonymous")
+    assert not ignored({"REGISTRAR_ANONYMOUS_READ": "false", "REGISTRAR_IDS_BY": "subject"}, "--access", "anonymous")

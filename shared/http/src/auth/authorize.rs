@@ -203,6 +203,7 @@ impl Authorizer {
                 effective: Arc::clone(&caller.permissions),
                 are_waived,
                 denial: OnceLock::new(),
+                hidden_id: OnceLock::new(),
             });
             let key_id = caller.items.key.as_ref().map(|key| key.id);
             let registry = registry.clone().with_store(|_| store.clone()).with_permissions(Arc::clone(&permissions));

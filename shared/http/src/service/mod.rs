@@ -363,6 +363,10 @@ impl HttpService {
             output => output,
         };
 
+        if let (Err(_), Some(permissions)) = (&output, registry.permissions()) {
+            self.note_hidden_id(parts, permissions);
+        }
+
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
         let HandlerOutput { body, next, state, stamp, warning, fetch } = output?;
 

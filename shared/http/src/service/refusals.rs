@@ -1,17 +1,19 @@
-//! Records refused registrations and lookups. The request itself only records them in memory, and they are stored
-//! later.
+//! Records refused registrations and lookups, and fetches of hidden ids. The request itself only records them in memory,
+//! and they are stored later.
 
 use super::RoutedRequest;
 use crate::auth::KEY_USE;
 use crate::protocol::error_response::ErrorResponse;
 use crate::protocol::operation_id;
+use crate::protocol::parameters::SUBJECT;
+use crate::protocol::query::Query;
 use crate::protocol::request_error::RequestError;
 use crate::{HttpService, UiUser};
 use http::request::Parts;
 use registrar_access::{AuthMethod, Principal};
 use registrar_api::{ErrorCode as Code, RefusedRequest, SchemaReference, UNCOUNTED_HEADER};
 use registrar_model::{SchemaType, Subject};
-use registrar_registry::RegistryError;
+use registrar_registry::{HiddenId, Permissions, RegistryError};
 use serde::de::IgnoredAny;
 use std::hash::{Hash, Hasher};
 use xxhash_rust::xxh3::Xxh3Default;
@@ -73,6 +75,11 @@ struct SentSchema {
     rule_set: Option<IgnoredAny>,
 }
 
+/// Whether a request comes from the web UI, or from a tool that asks not to be recorded.
+fn is_uncounted(parts: &Parts) -> bool {
+    parts.headers.contains_key(UNCOUNTED_HEADER) || parts.extensions.get::<UiUser>().is_some()
+}
+
 impl HttpService {
     /// Records in memory a registration or lookup that the registry has refused with a 4xx status, unless it came from
     /// the web UI or has the header `x-registrar-uncounted`, as many requests of the command line do.
@@ -93,17 +100,13 @@ impl HttpService {
             (operation_id::LOOK_UP_SCHEMA, Some((_, subject))) => ("lookup", subject),
             _ => return,
         };
-        if !refusal.code.status().is_client_error()
-            || parts.headers.contains_key(UNCOUNTED_HEADER)
-            || parts.extensions.get::<UiUser>().is_some()
-        {
+        if !refusal.code.status().is_client_error() || is_uncounted(parts) {
             return;
         }
 
         // The note shows a schema of the subject that refused it, so it belongs to the readers of that subject.
         let subject = &routed.alias_target.get().map_or_else(|| subject.clone(), ToString::to_string);
-        let anonymous = AuthMethod::Anonymous.name();
-        let principal = sender.map_or(anonymous, Principal::name);
+        let principal = sender.map_or(AuthMethod::Anonymous.name(), Principal::name);
         let normalize =
             parts.uri.query().unwrap_or_default().split('&').any(|pair| pair.eq_ignore_ascii_case("normalize=true"));
 
@@ -111,6 +114,39 @@ impl HttpService {
         operation.clone_into(&mut request.operation);
         principal.clone_into(&mut request.principal);
         request.normalize = normalize;
+        self.count_refusal(subject, request, bytes);
+    }
+
+    /// Records that a request has failed for a schema id which is hidden from its caller. The record belongs to a subject
+    /// that uses the id, and to the one that the request names, which is the subject of the consumer's topic.
+    pub(super) fn note_hidden_id(&self, parts: &Parts, permissions: &Permissions) {
+        let Some(HiddenId { id, subject, grant }) = permissions.hidden_id.get() else { return };
+        if is_uncounted(parts) {
+            return;
+        }
+
+        let remedy = grant
+            .as_ref()
+            .map_or_else(|| "a policy forbids that".to_owned(), |grant| format!("the grant {grant} would permit that"));
+        let request = RefusedRequest {
+            operation: RefusedRequest::FETCH.to_owned(),
+            principal: permissions.effective.principal.name().to_owned(),
+            error_code: Code::SchemaNotFound.number(),
+            message: format!("The id {id} is hidden from this principal, because it may not read {subject}; {remedy}."),
+            ..RefusedRequest::default()
+        };
+
+        let query = Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default();
+        let named = query.first(&SUBJECT).map(Subject::parse);
+        let named = named.filter(|named| !named.is_context() && named != subject && named.check().is_ok());
+        for subject in named.iter().chain([subject]) {
+            self.count_refusal(&subject.to_string(), request.clone(), request.message.len());
+        }
+    }
+
+    /// Counts a refused request of `bytes` in memory, and queues or logs it if it is due to be stored.
+    fn count_refusal(&self, subject: &str, mut request: RefusedRequest, bytes: usize) {
+        let is_anonymous = request.principal == AuthMethod::Anonymous.name();
 
         // Equal refusals are counted under one hash. It covers only the record, so it reveals nothing that is left out.
         let mut hasher = Xxh3Default::new();
@@ -122,7 +158,7 @@ impl HttpService {
         let mut refusal_log = self.shared.refusals.lock();
         refusal_log.count(Subject::parse(subject), hash, now, request, bytes);
 
-        let is_stored = self.shared.options.stores_refusals && !self.shared.options.replica && principal != anonymous;
+        let is_stored = self.shared.options.stores_refusals && !self.shared.options.replica && !is_anonymous;
         if !is_stored {
             return;
         }

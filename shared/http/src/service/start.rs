@@ -86,9 +86,6 @@ fn warn_of_ignored_settings(values: &Values) {
             settings.push(switch);
         }
     }
-    if values.get(&declared::REGISTRAR_IDS_BY) == "subject" {
-        settings.push(&declared::REGISTRAR_IDS_BY);
-    }
     if values.get(&declared::REGISTRAR_REQUESTS_PER_SECOND) > 0 {
         settings.push(&declared::REGISTRAR_REQUESTS_PER_SECOND);
     }

@@ -100,6 +100,9 @@ pub(super) async fn list(
 /// versions.
 async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -> Result<Markup, PageError> {
     let heading = html! { h2 { "Request " code { (refused.id) } } p { samp { (refused.message) } } };
+    if refused.is_fetch() {
+        return Ok(heading);
+    }
     let Some(lookup) = FailedLookup::of(subject, refused) else {
         return Ok(html! { (heading) p { "Its schema is not kept." } });
     };

@@ -2,10 +2,10 @@
 //! subject that uses the schema.
 
 use super::policy_filter::CANDIDATES;
-use crate::response_cache::PermissionTest::Forbid;
-use crate::{Registry, RegistryError};
+use crate::response_cache::PermissionTest::{Forbid, Permit};
+use crate::{HiddenId, Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::{ContextName, NamePattern, SchemaId};
+use registrar_model::{ContextName, NamePattern, SchemaId, Subject};
 use registrar_store::{StoreError, Usage};
 
 /// How many of the subject patterns in a caller's grants are searched, at most, for a readable subject that has a
@@ -29,17 +29,34 @@ impl Registry {
     }
 
     /// Whether the caller may read a schema that was found by its id. `usage` is a version with that id, as
-    /// [`Registry::readable_usage`] has chosen it.
+    /// [`Registry::readable_usage`] has chosen it. A custom policy that permits `readById` needs no such version.
     pub(crate) fn may_read_id(&self, context: &ContextName, usage: Option<&Usage>) -> bool {
-        let needs_usage = self.settings.ids_by_subject && self.permissions.is_some();
-        let lacks_usage = needs_usage && !usage.is_some_and(|usage| self.is_readable(usage));
+        let lacks_usage = self.settings.ids_by_subject
+            && self.permissions().is_some_and(|permissions| {
+                !usage.is_some_and(|usage| self.is_readable(usage))
+                    && !self.ask(&permissions.effective, Permit, Action::ReadById, Resource::Context(context))
+            });
         self.demand_ids(context).is_ok() && (!lacks_usage || self.deny(Action::ReadSubject, None).is_ok())
     }
 
     /// Whether the caller may read an id. Unlike [`Registry::may_read_id`], it searches for a readable subject itself.
     pub(crate) async fn is_id_readable(&self, context: &ContextName, id: SchemaId) -> Result<bool, StoreError> {
         let usage = if self.settings.ids_by_subject { self.search_usages(context, id).await? } else { None };
-        Ok(self.may_read_id(context, usage.as_ref()))
+        if self.may_read_id(context, usage.as_ref()) {
+            return Ok(true);
+        }
+        if let Some(hidden) = self.store.any_usage(context, id).await? {
+            self.note_hidden_id(id, hidden.subject);
+        }
+        Ok(false)
+    }
+
+    /// Records for the list of refusals that the caller was not given `id`, which `subject` uses.
+    pub(crate) fn note_hidden_id(&self, id: SchemaId, subject: Subject) {
+        if let Some(permissions) = self.permissions() {
+            let grant = self.missing_grants(Action::ReadSubject, Resource::Subject(&subject)).into_iter().next();
+            permissions.hidden_id.get_or_init(|| HiddenId { id, subject, grant });
+        }
     }
 
     /// Whether the caller may learn the highest schema id of a context, which reveals how many schemas it has.

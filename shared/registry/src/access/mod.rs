@@ -10,5 +10,5 @@ mod permissions;
 mod policy_filter;
 
 pub use administration::Rotation;
-pub use permissions::{Forbidden, Permissions};
+pub use permissions::{Forbidden, HiddenId, Permissions};
 pub(crate) use policy_filter::PolicyFilter;

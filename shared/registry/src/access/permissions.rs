@@ -3,7 +3,7 @@
 use crate::response_cache::PermissionTest::Allow;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, AuthMethod, EffectivePermissions, Grant, Resource, Role};
-use registrar_model::{ContextName, NamePattern, Subject};
+use registrar_model::{ContextName, NamePattern, SchemaId, Subject};
 use std::sync::{Arc, OnceLock};
 
 /// The permissions of one request's caller, and whether they are enforced.
@@ -17,6 +17,19 @@ pub struct Permissions {
     /// The first action that was denied during the request. It is recorded even if `report-only` lets the request go
     /// on.
     pub denial: OnceLock<Forbidden>,
+    /// The first schema that the request has asked for by id or guid, and that is hidden from the caller.
+    pub hidden_id: OnceLock<HiddenId>,
+}
+
+/// A schema id that a caller may not read, because it may read no subject that uses the id.
+#[derive(Clone, Debug)]
+pub struct HiddenId {
+    /// The id, in the context of `subject`.
+    pub id: SchemaId,
+    /// A subject that uses the id.
+    pub subject: Subject,
+    /// The grant that would let the caller read the id. It is `None` if a policy forbids reading `subject`.
+    pub grant: Option<Grant>,
 }
 
 /// An action that the caller may not take.
@@ -119,7 +132,7 @@ impl Registry {
         })
     }
 
-    fn missing_grants(&self, action: Action, resource: Resource<'_>) -> Vec<Grant> {
+    pub(super) fn missing_grants(&self, action: Action, resource: Resource<'_>) -> Vec<Grant> {
         // No grant overrules a policy that forbids.
         if self.permissions().is_some_and(|all| all.effective.forbid(action, resource)) {
             return Vec::new();

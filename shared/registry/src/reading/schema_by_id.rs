@@ -152,18 +152,22 @@ impl Registry {
         if matches!(search.scope, IdScope::Exactly(_)) && search.usage.is_none() {
             search.schema = None;
         }
+        let mut first_subject = None;
         if self.permissions.is_some() {
-            self.switch_to_readable_usage(&mut search, id).await?;
+            first_subject = self.switch_to_readable_usage(&mut search, id).await?;
         }
 
         // `may_read_id` can record a denial for the audit, so ask only about a schema that was found.
         let IdSearch { scope, schema, usage, head } = search;
-        match schema {
-            Some(schema) if self.may_read_id(scope.context(), usage.as_ref()) => {
-                Ok(SchemaMatch { scope, schema, usage, head })
+        if let Some(schema) = schema {
+            if self.may_read_id(scope.context(), usage.as_ref()) {
+                return Ok(SchemaMatch { scope, schema, usage, head });
             }
-            _ => Err(RegistryError::SchemaIdNotFound(id.to_string())),
+            if let Some(subject) = first_subject {
+                self.note_hidden_id(id, subject);
+            }
         }
+        Err(RegistryError::SchemaIdNotFound(id.to_string()))
     }
 
     /// Looks for a version with this id outside the subject that the request names. It does so if that subject is
@@ -208,8 +212,12 @@ impl Registry {
     }
 
     /// If the caller may not read the version that was found for the id, replaces it with a readable one, or with none.
-    /// The response must not name a hidden subject.
-    async fn switch_to_readable_usage(&self, search: &mut IdSearch, id: SchemaId) -> Result<(), RegistryError> {
+    /// The response must not name a hidden subject. Returns the subject of the version that was found first.
+    async fn switch_to_readable_usage(
+        &self,
+        search: &mut IdSearch,
+        id: SchemaId,
+    ) -> Result<Option<Subject>, RegistryError> {
         let first_subject = search.usage.as_ref().map(|usage| usage.subject.clone());
         search.usage = self.readable_usage(id, search.usage.take()).await?;
 
@@ -217,7 +225,7 @@ impl Registry {
         if readable_subject != first_subject.as_ref() {
             search.head = None;
         }
-        Ok(())
+        Ok(first_subject)
     }
 
     /// Reads the state of the version in `usage`. If it has just been deleted permanently, it counts as deleted. `head`

@@ -46,7 +46,7 @@ settings! {
     REGISTRAR_POLICY_FILE: Text = Text::new(TomlForm::Path, "a file with Cedar policies");
 
     /// Reading a schema by its id or guid needs a permission on this resource: the context, or a subject that uses the schema.
-    REGISTRAR_IDS_BY: Choice = Choice { default: "context", words: &["context", "subject"] };
+    REGISTRAR_IDS_BY: Choice = Choice { default: "subject", words: &["context", "subject"] };
 
     /// Keys and policies are cached for this many seconds, which saves two read units for each request. A revocation takes effect
     /// that much later.

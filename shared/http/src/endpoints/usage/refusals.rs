@@ -40,6 +40,10 @@ async fn list(call: Call) -> HandlerResult {
     {
         refusals.extend(refusals_of(&call, &target).await?);
     }
+    // Such an entry names a subject that the caller may not be allowed to know.
+    if !call.registry().has_right(Action::ManagePolicy, Resource::Registry) {
+        refusals.retain(|refused| !refused.is_fetch());
+    }
     refusals.sort_by_key(|one| std::cmp::Reverse(one.ts));
     refusals.truncate(MAX_OF_SUBJECT);
     json(&Refusals { stored: call.options().stores_refusals, alone: call.options().is_alone, refusals })
