@@ -1,6 +1,7 @@
 //! The definition of a content rule: a check that schemas must pass when they are registered, such as a size limit or a
 //! naming convention (`docs/guides/content-rules.md`).
 
+use crate::NamePattern;
 use crate::{SchemaType, Subject};
 use strum::VariantArray;
 
@@ -154,6 +155,21 @@ impl SubjectGlob {
     pub fn matches(&self, subject: &Subject) -> bool {
         let (context, name) = self.qualified().unwrap_or((".", &self.0));
         fits(context, subject.context().as_str()) && fits(name, subject.name())
+    }
+
+    /// Whether some subject can match both this pattern and the two patterns of a grant.
+    pub fn overlaps(&self, contexts: &NamePattern, names: &NamePattern) -> bool {
+        let (context, name) = self.qualified().unwrap_or((".", &self.0));
+        can_fit(context, contexts) && can_fit(name, names)
+    }
+}
+
+/// Whether some text matches both `glob` and `pattern`.
+fn can_fit(glob: &str, pattern: &NamePattern) -> bool {
+    match (pattern, glob.split_once('*')) {
+        (NamePattern::Exactly(text), _) => fits(glob, text),
+        (NamePattern::Prefix(start), None) => glob.starts_with(start.as_str()),
+        (NamePattern::Prefix(start), Some((first, _))) => first.starts_with(start.as_str()) || start.starts_with(first),
     }
 }
 

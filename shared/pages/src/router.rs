@@ -125,7 +125,9 @@ async fn respond_in_session(
     session: &Session,
     fields: FormFields,
 ) -> PageResult {
-    let ui_permissions = match ui_request.load_permissions(&session.ui_user).await {
+    let (loaded, has_ended) = join(ui_request.load_permissions(&session.ui_user), session.has_ended(ui_request)).await;
+    let ui_permissions = match loaded {
+        Ok(_) if has_ended? => None,
         Ok(ui_permissions) => Some(ui_permissions),
         Err(response) if response.status() == StatusCode::UNAUTHORIZED => None,
         Err(response) => return Err(PageError::of(&response)),
@@ -201,7 +203,7 @@ fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, PageRe
         (PageName::Api, false) => pages::api::show(page).boxed(),
         (PageName::SignIn, false) => async { Ok(pages::sign_in::show(page, None)) }.boxed(),
         (PageName::SignIn, true) => pages::sign_in::change(page).boxed(),
-        (PageName::SignOut, true) => async { pages::sign_in::sign_out(page) }.boxed(),
+        (PageName::SignOut, true) => pages::sign_in::sign_out(page).boxed(),
         (PageName::Authorize, false) => async { pages::issuer::authorize(page) }.boxed(),
         (PageName::Callback, false) => pages::issuer::callback(page).boxed(),
         _ => return None,

@@ -59,6 +59,19 @@ impl Session {
         SystemRandom::new().fill(&mut id).map_err(failed)?;
         Ok(Self { id: u128::from_be_bytes(id), ui_user })
     }
+
+    /// Whether the user of this session has signed out, so that a copy of its cookie is not valid any more.
+    pub(crate) async fn has_ended(&self, ui_request: &UiRequest<'_>) -> Result<bool, PageError> {
+        if self.ui_user == UiUser::Anonymous {
+            return Ok(false);
+        }
+        ui_request.has_session_ended(self.id).await.map_err(|response| PageError::of(&response))
+    }
+
+    /// Ends this session on every server. Returns false if it stays valid. An anonymous one has nothing to end.
+    pub(crate) async fn end(&self, ui_request: &UiRequest<'_>) -> bool {
+        self.ui_user == UiUser::Anonymous || ui_request.end_session(self.id, Cookie::Session.seconds()).await
+    }
 }
 
 /// Signs and verifies the web UI's cookies and CSRF tokens during one request.

@@ -37,7 +37,7 @@ mod settings;
 mod states;
 mod window;
 
-pub use access::{Forbidden, HiddenId, Permissions, Rotation};
+pub use access::{Forbidden, HiddenId, Permissions, RestoredKey, Rotation};
 pub use associations::{
     AssociatedSchema, AssociationFilter, AssociationGet, AssociationInfo, AssociationOp, AssociationRequest,
     ListedLifecycle, ResourceAssociation, ResourceAssociations, SubjectAssociations, check_batch_size,

@@ -73,16 +73,20 @@ impl Store {
 
     /// Removes the expired records of refused requests, for a table that does not expire items by itself.
     pub async fn remove_expired_refusals(&self) -> Result<(), StoreError> {
+        self.remove_expired_notes(REFUSALS_PK, Key::Refusal).await
+    }
+
+    /// Removes the expired items of the partition `pk`. `key_of` gives the key of an item by its sort key.
+    pub(crate) async fn remove_expired_notes(&self, pk: &str, key_of: fn(String) -> Key) -> Result<(), StoreError> {
         let mut after = None;
         loop {
-            let items =
-                self.query(Range { after, limit: Some(REMOVED), ..Range::all(REFUSALS_PK.to_owned(), "") }).await?;
+            let items = self.query(Range { after, limit: Some(REMOVED), ..Range::all(pk.to_owned(), "") }).await?;
 
             let mut plan = Plan::new(PlanName::Clear);
             let mut has_any = false;
             for item in &items {
                 if self.has_expired(item)? {
-                    plan.push(Key::Refusal(item.sort_key().to_owned()), Change::Delete, Vec::new());
+                    plan.push(key_of(item.sort_key().to_owned()), Change::Delete, Vec::new());
                     has_any = true;
                 }
             }

@@ -28,6 +28,7 @@ pub(crate) enum SuccessNotice {
     Restored,
     Saved,
     SignedOut,
+    SignedOutInBrowser,
 }
 
 impl SuccessNotice {
@@ -54,8 +55,15 @@ impl Render for SuccessNotice {
             Self::Restored => "Undeleted.",
             Self::Saved => "Saved.",
             Self::SignedOut => "You are signed out.",
+            Self::SignedOutInBrowser => {
+                "You are signed out in this browser only. This server cannot write now, so a copy of the session's cookie stays valid for up to 8 hours."
+            }
         };
-        let tone = if matches!(self, Self::RegisteredWithLoss | Self::RegisteredBefore) { "warn" } else { "good" };
+        let tone = if matches!(self, Self::RegisteredWithLoss | Self::RegisteredBefore | Self::SignedOutInBrowser) {
+            "warn"
+        } else {
+            "good"
+        };
         html! {
             p.notice.(tone) role="status" { (text) }
         }

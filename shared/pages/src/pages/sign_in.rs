@@ -103,13 +103,17 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     Ok(response)
 }
 
-pub(crate) fn sign_out(page: &Page<'_>) -> PageResult {
-    begin_session(page, UiUser::Anonymous, SuccessNotice::SignedOut.at(page.to(PageName::SignIn)))
+/// Ends the visitor's session on every server, and says so if this one cannot do that.
+pub(crate) async fn sign_out(page: &Page<'_>) -> PageResult {
+    let session: Option<Session> = page.signer.read(Cookie::Session, &page.ui_request.request().headers);
+    let notice = match session {
+        Some(session) if !session.end(page.ui_request).await => SuccessNotice::SignedOutInBrowser,
+        _ => SuccessNotice::SignedOut,
+    };
+    begin_session(page, UiUser::Anonymous, notice.at(page.to(PageName::SignIn)))
 }
 
 /// Adds the cookie of a new session for `ui_user` to the response. Earlier CSRF tokens are not valid in that session.
-/// No server remembers sessions, so a copy of the old cookie stays valid until it expires
-/// (`docs/security/authentication.md`, "Sessions of the web UI").
 pub(crate) fn begin_session(page: &Page<'_>, ui_user: UiUser, mut response: Response<Bytes>) -> PageResult {
     response.headers_mut().append(SET_COOKIE, page.signer.write(Cookie::Session, &Session::new(ui_user)?)?);
     Ok(response)

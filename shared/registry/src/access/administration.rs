@@ -17,6 +17,17 @@ pub struct Rotation {
     pub expires: Option<u64>,
 }
 
+/// What has become of an API key from a backup.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RestoredKey {
+    /// The registry has the key now.
+    Stored,
+    /// The registry has another key with this id, as after a rotation.
+    Differs,
+    /// The registry has revoked the key, which stays revoked.
+    Revoked,
+}
+
 impl Registry {
     /// Stores a new API key. The caller must have chosen its id at random.
     pub async fn create_key(&self, key: &KeyItem) -> Result<(), RegistryError> {
@@ -24,16 +35,45 @@ impl Registry {
             .await
     }
 
-    /// Stores an API key from a backup. Returns false, and changes nothing, if a different key has its id.
-    pub async fn restore_key(&self, key: &KeyItem) -> Result<bool, RegistryError> {
+    /// Stores an API key from a backup, unless this registry has revoked it or has a different key with its id.
+    pub async fn restore_key(&self, key: &KeyItem) -> Result<RestoredKey, RegistryError> {
         self.retry("restore a key", || async {
             if let Some(known) = self.store.access_key(key.id).await? {
-                return Ok(KeyItem { revision: key.revision, ..known } == *key);
+                let is_same = KeyItem { revision: key.revision, ..known } == *key;
+                return Ok(if is_same { RestoredKey::Stored } else { RestoredKey::Differs });
             }
+            if self.store.is_key_revoked(key.id).await? {
+                return Ok(RestoredKey::Revoked);
+            }
+
             self.commit_change(set_key(key), key_effect(key, ChangeKind::KeyRestored, &[])).await?;
-            Ok(true)
+            Ok(RestoredKey::Stored)
         })
         .await
+    }
+
+    /// Repeats in restored data the revocations and rotations of the registry that it replaces, which has the keys
+    /// `later` and has `revoked` others.
+    pub async fn repeat_key_changes(&self, later: &[KeyItem], revoked: &[KeyId]) -> Result<(), RegistryError> {
+        for &id in revoked {
+            match self.revoke_key(id).await {
+                Err(RegistryError::KeyNotFound) => self.store.note_revocation(id).await?,
+                outcome => outcome?,
+            }
+        }
+
+        for key in later {
+            let rotation = self.retry("repeat a rotation", || async {
+                let Some(own) = self.store.access_key(key.id).await? else { return Ok(()) };
+                if own.secret == key.secret {
+                    return Ok(());
+                }
+                let rotated = KeyItem { revision: own.revision + 1, ..key.clone() };
+                self.commit_change(set_key(&rotated), key_effect(&rotated, ChangeKind::KeyRotated, &[])).await
+            });
+            rotation.await?;
+        }
+        Ok(())
     }
 
     /// Gives an API key a new secret, and returns the changed key.

@@ -9,6 +9,6 @@ mod ids;
 mod permissions;
 mod policy_filter;
 
-pub use administration::Rotation;
+pub use administration::{RestoredKey, Rotation};
 pub use permissions::{Forbidden, HiddenId, Permissions};
 pub(crate) use policy_filter::PolicyFilter;

@@ -3,7 +3,7 @@
 use crate::response_cache::PermissionTest::Allow;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, AuthMethod, EffectivePermissions, Grant, Resource, Role};
-use registrar_model::{ContextName, NamePattern, SchemaId, Subject};
+use registrar_model::{ContentRule, ContextName, NamePattern, SchemaId, Subject};
 use std::sync::{Arc, OnceLock};
 
 /// The permissions of one request's caller, and whether they are enforced.
@@ -164,6 +164,18 @@ impl Registry {
 
     pub(crate) fn shows(&self, action: Action, resource: Resource<'_>) -> bool {
         self.enforced().is_none_or(|permissions| self.ask(permissions, Allow, action, resource))
+    }
+
+    /// Whether the caller may see a content rule: it can apply to a subject of the caller's grants, or the caller may
+    /// change the rules.
+    pub(crate) fn sees_rule(&self, rule: &ContentRule) -> bool {
+        let Some(permissions) = self.enforced() else { return true };
+        self.cache_for_this_caller_only();
+
+        let reaches = |grant: &Grant| rule.subjects.iter().any(|glob| glob.overlaps(&grant.contexts, &grant.subjects));
+        rule.subjects.is_empty()
+            || permissions.principal.grants.iter().any(reaches)
+            || permissions.allow(Action::UpdateConfig, Resource::Registry)
     }
 
     /// Returns patterns that cover the subjects which the caller may see in a context. A list reads only those.

@@ -16,9 +16,11 @@ const MAX_BYTES: usize = 65_536;
 const STORED: &str = "the stored rule of this name reaches";
 
 impl Registry {
-    /// Returns all content rules, sorted by name.
+    /// Returns the content rules that the caller may see, sorted by name.
     pub async fn content_rules(&self) -> Result<Vec<ContentRule>, RegistryError> {
-        Ok(self.scope_settings(&SettingTarget::Top).await?.content_rules().unpack()?)
+        let mut rules = self.scope_settings(&SettingTarget::Top).await?.content_rules().unpack()?;
+        rules.retain(|rule| self.sees_rule(rule));
+        Ok(rules)
     }
 
     /// Returns the content rule of this name, or fails if there is none.

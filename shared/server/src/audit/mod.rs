@@ -43,6 +43,9 @@ pub(crate) async fn keep_expiring(store: Store) {
         if let Err(error) = store.for_request(&Deadline::new(BATCH_TIME)).remove_expired_refusals().await {
             tracing::warn!(%error, "expired refusals were not removed");
         }
+        if let Err(error) = store.for_request(&Deadline::new(BATCH_TIME)).remove_expired_sessions().await {
+            tracing::warn!(%error, "expired records of ended sessions were not removed");
+        }
         sleep(Duration::from_hours(1)).await;
     }
 }

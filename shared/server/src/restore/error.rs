@@ -38,6 +38,8 @@ pub enum RestoreError {
     /// The audit event that records the restore cannot be written.
     #[error("its audit event cannot be written: {0}")]
     Audit(#[source] RegistryError),
+    #[error("the revocations and rotations of API keys were not repeated: {0}")]
+    Keys(#[source] RegistryError),
     #[error("exporter {name} was not paused: {source}")]
     Pause { name: String, source: RegistryError },
     #[error("{error}; the unfinished copy, which no server opens, was not removed: {source}")]

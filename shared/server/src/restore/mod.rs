@@ -133,7 +133,8 @@ impl Restore {
 
     /// Makes restored data safe for writers. It chooses where new ids start, repairs partial transactions, and skips
     /// the ids and version numbers that the `old` data, which the restore replaces, has used. It also pauses the
-    /// exporters, requires authentication if the old data did, and records the restore in the audit log.
+    /// exporters, ends the API keys and secrets that the old data has ended, requires authentication if the old data
+    /// did, and records the restore in the audit log.
     async fn prepare(&self, store: Store, old: &OldData) -> Result<RestoreReport, RestoreError> {
         let lineage = read_restored_lineage(&store).await?;
         let last_change = time_of_last_event(&store).await?.max(lineage.last_written);
@@ -150,6 +151,9 @@ impl Restore {
 
         let repair = repair(&store, false).await?;
         catch_up(&store, &old.lineage, &lineage).await?;
+
+        let registry = Registry::new(store.for_step().authored(self.author.clone()), Settings::default());
+        registry.repeat_key_changes(&old.keys, &old.revoked_keys).await.map_err(RestoreError::Keys)?;
 
         let needs_key = old.requires_authentication && !store.for_step().has_access_items().await?;
         if needs_key {
@@ -221,8 +225,7 @@ async fn catch_up(store: &Store, old: &Lineage, own: &Lineage) -> Result<(), Sto
     Ok(())
 }
 
-/// Records the restore in the audit trail, which would otherwise not show why changes are undone, such as the
-/// revocation of a key.
+/// Records the restore in the audit trail, which would otherwise not show why changes are undone.
 async fn record_audit_event(store: &Store, author: Author, first_id: Option<SchemaId>) -> Result<(), RestoreError> {
     let ids = first_id.map_or_else(|| "where the old data stopped".to_owned(), |id| format!("from {id}"));
     let detail = format!("restored from a backup, which undoes all later changes; ids go on {ids}");

@@ -4,15 +4,17 @@
 use super::{Restore, RestoreError};
 use crate::place::DataLocation;
 use registrar_embedded::Marker;
-use registrar_store::{Keyring, Lineage};
+use registrar_store::{KeyId, KeyItem, Keyring, Lineage};
 
 /// What a restore reads from the data that it replaces, because a backup cannot know it: the ids and version numbers
-/// that were assigned, and whether authentication was required.
+/// that were assigned, whether authentication was required, and what has become of the API keys.
 #[derive(Default)]
 pub(super) struct OldData {
     name: String,
     pub(super) lineage: Lineage,
     pub(super) requires_authentication: bool,
+    pub(super) keys: Vec<KeyItem>,
+    pub(super) revoked_keys: Vec<KeyId>,
 }
 
 impl OldData {
@@ -38,7 +40,13 @@ impl OldData {
             return Err(RestoreError::NoData);
         }
         let requires_authentication = store.for_step().has_access_items().await?;
-        let data = Self { name: place.to_string(), lineage: store.lineage().await?, requires_authentication };
+        let data = Self {
+            name: place.to_string(),
+            lineage: store.lineage().await?,
+            requires_authentication,
+            keys: store.for_step().access_keys().await?.into_iter().map(|(key, _)| key).collect(),
+            revoked_keys: store.for_step().revoked_keys().await?,
+        };
         Ok((data, verification.violations.into_iter().next()))
     }
 

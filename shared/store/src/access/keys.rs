@@ -17,6 +17,8 @@ use std::fmt;
 /// reads a second, and a whole fleet may share one key.
 pub const KEY_COPIES: u8 = 4;
 const DAY: &str = "dy";
+/// The attribute that replaces the day of a key's last use when the key is revoked.
+pub(crate) const REVOKED: &str = "rv";
 
 /// The id of an API key. Unlike the key's secret, it is public.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -94,11 +96,17 @@ pub fn set_key(key: &KeyItem) -> Plan {
     change_key(key.id, key.revision.saturating_sub(1), &Change::Put(item))
 }
 
-/// Builds the transaction that revokes an API key, on the condition that the key is unchanged since it was read.
+/// Builds the transaction that revokes an API key, on the condition that the key is unchanged since it was read. Its
+/// id is remembered, so that no import or restore brings the key back.
 pub fn remove_key(key: &KeyItem) -> Plan {
     let mut plan = change_key(key.id, key.revision, &Change::Delete);
-    plan.push(Key::KeyUse(key.id), Change::Delete, Vec::new());
+    plan.push(Key::KeyUse(key.id), revocation(), Vec::new());
     plan
+}
+
+/// Returns the change that turns the note of a key's last use into that of its revocation.
+pub(crate) fn revocation() -> Change {
+    Change::Put(vec![(REVOKED, number(1_u64))])
 }
 
 fn change_key(id: KeyId, revision: u64, change: &Change) -> Plan {
@@ -110,6 +118,10 @@ fn change_key(id: KeyId, revision: u64, change: &Change) -> Plan {
     );
     (0..KEY_COPIES).for_each(|copy| plan.push(Key::KeyCopy(id, copy), change.clone(), Vec::new()));
     plan
+}
+
+fn is_revocation(key_use: &Item) -> Result<bool, StoreError> {
+    Ok(Attributes::of(key_use).count(REVOKED)? > 0)
 }
 
 impl Store {
@@ -125,9 +137,30 @@ impl Store {
         self.record_keys(&keys)?;
         let with_use = |key: &Item| {
             let at = uses.binary_search_by_key(&key.sort_key(), Item::sort_key).ok();
-            Ok((KeyItem::decode(key)?, at.map(|at| Attributes::of(&uses[at]).number(DAY)).transpose()?))
+            Ok((KeyItem::decode(key)?, at.map_or(Ok(None), |at| Attributes::of(&uses[at]).optional_number(DAY))?))
         };
         keys.iter().map(with_use).collect()
+    }
+
+    /// Whether this registry has revoked the API key `id`.
+    pub async fn is_key_revoked(&self, id: KeyId) -> Result<bool, StoreError> {
+        self.get(&Key::KeyUse(id)).await?.map_or(Ok(false), |item| is_revocation(&item))
+    }
+
+    /// Reads the ids of all API keys that this registry has revoked.
+    pub async fn revoked_keys(&self) -> Result<Vec<KeyId>, StoreError> {
+        let mut ids = Vec::new();
+        for item in self.query(Range::all(KEY_USES_PK.to_owned(), "")).await? {
+            if is_revocation(&item)? {
+                ids.extend(KeyId::parse(item.sort_key()));
+            }
+        }
+        Ok(ids)
+    }
+
+    /// Remembers that an API key, which this table does not have, was revoked.
+    pub async fn note_revocation(&self, id: KeyId) -> Result<(), StoreError> {
+        self.raise(Key::KeyUse(id), REVOKED, 1).await
     }
 
     /// Notes that a key was used on a day, counted from the epoch. The note is an item of its own, so it cannot bring a

@@ -4,9 +4,10 @@
 mod codec;
 pub(crate) mod invariants;
 pub(crate) mod key;
-mod keys;
+pub(crate) mod keys;
 mod pending_authorization;
 pub(crate) mod policy;
+pub(crate) mod sessions;
 
 pub use keys::{KEY_COPIES, KeyId, KeyItem, SecretHash, remove_key, set_key};
 pub use pending_authorization::AccessItems;

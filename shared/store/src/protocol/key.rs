@@ -141,6 +141,8 @@ pub enum Key {
     Fetch(FetchedSchema, FetchKind, String),
     /// The record of a request that the registry has refused, by the record's sort key.
     Refusal(String),
+    /// The record that a session of the web UI has ended, by the session's id.
+    EndedSession(String),
     Policy,
     /// One of the 16 copies of the access policy's revision, by which a process sees whether the policy has changed.
     Epoch(u8),
@@ -231,6 +233,7 @@ impl Key {
             Self::Exporter(_) | Self::ExporterProgress(_) => EXPORTERS_PK.to_owned(),
             Self::ExportMarks(instance, ..) => marks_pk(*instance),
             Self::Fetch(schema, ..) => fetches_pk(schema),
+            Self::EndedSession(_) => crate::access::sessions::ENDED_SESSIONS_PK.to_owned(),
             Self::Refusal(_) => crate::refusals::REFUSALS_PK.to_owned(),
             Self::Policy => POLICY_PK.to_owned(),
             Self::Epoch(copy) => epoch_pk(*copy),
@@ -293,7 +296,9 @@ impl Key {
             Self::Event(_, id) | Self::EventByTime(id) => event_sk(*id),
             Self::Outbox(lane, turn) => lane.outbox_sk(*turn),
             Self::Logged(position) | Self::DeadLetter(_, position) => position_sk(*position),
-            Self::Progress(_, name) | Self::Refusal(name) | Self::Drafted(name) => name.clone(),
+            Self::Progress(_, name) | Self::Refusal(name) | Self::EndedSession(name) | Self::Drafted(name) => {
+                name.clone()
+            }
             Self::TableCounts(counter) => counts_sk(*counter),
             Self::CountsBase => BASE_SK.to_owned(),
             Self::KeyCopy(..)

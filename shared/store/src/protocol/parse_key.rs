@@ -77,6 +77,7 @@ pub(crate) enum NotePartition {
     Fetches(FetchedSchema),
     DraftIndex,
     Refusals,
+    EndedSessions,
     /// A partition that this release does not know, because a later release has added it.
     Unknown,
 }
@@ -254,6 +255,7 @@ impl NotePartition {
         Some(match *parts {
             ["D"] => Self::DraftIndex,
             ["R"] => Self::Refusals,
+            ["S"] => Self::EndedSessions,
             ["G", guid] => Self::Fetches(FetchedSchema::Guid(Guid::parse(guid)?)),
             [context, id] => Self::Fetches(FetchedSchema::Id(parse_context(context)?, parse_id(id)?)),
             _ => return None,
@@ -268,6 +270,7 @@ impl NotePartition {
             }
             Self::DraftIndex => Some(Key::Drafted(sk.to_owned())),
             Self::Refusals => Some(Key::Refusal(sk.to_owned())),
+            Self::EndedSessions => Some(Key::EndedSession(sk.to_owned())),
             Self::Unknown => None,
         }
     }

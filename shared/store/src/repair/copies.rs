@@ -2,6 +2,7 @@
 //! policy, audit events, drafts and key encryption keys (KEKs).
 
 use super::table_repair::{TableRepair, count_in};
+use crate::access::keys::{REVOKED, revocation};
 use crate::access::policy::SECRET;
 use crate::settings::item::HELD_UNTIL;
 use crate::subjects::head::{APART, LIVE, REVISION, TOTAL};
@@ -138,7 +139,8 @@ impl TableRepair {
                 (0..KEY_COPIES).map(|copy| Key::KeyCopy(id, copy)).chain([Key::ListedKey(id)]).collect();
             let Some((newest, item)) = copies.iter().max_by_key(|(api_key, _)| api_key.revision) else { continue };
 
-            if copies.len() == copy_keys.len() && !was_revoked(id, &events) {
+            let is_noted = self.count(&Key::KeyUse(id), REVOKED) > 0;
+            if copies.len() == copy_keys.len() && !is_noted && !was_revoked(id, &events) {
                 for key in &copy_keys {
                     self.put(key, item.attributes());
                 }
@@ -146,6 +148,7 @@ impl TableRepair {
                 for key in &copy_keys {
                     self.remove(key);
                 }
+                self.apply(&Key::KeyUse(id), revocation())?;
                 self.note(format!(
                     "key {id} of {} is revoked: its creation or revocation arrived in part",
                     newest.principal

@@ -40,8 +40,8 @@ fn is_on(row: &Row, method: &str, pattern: &str) -> bool {
 }
 
 /// The first two wait for a thread, and make no call of the table. No request reaches the others: sweeps have their rows, and only the
-/// command `restore` records a restore.
-const NO_OPERATIONS: [&str; 4] = ["admit", "admit_browsing", "finish_sweeps", "record_restore"];
+/// command `restore` records a restore and repeats changes of keys.
+const NO_OPERATIONS: [&str; 5] = ["admit", "admit_browsing", "finish_sweeps", "record_restore", "repeat_key_changes"];
 
 /// The public async functions of `Registry`, found in its source. The routes come from their table, but Rust has no
 /// list of the methods of a type, and some operations (sweeps, hints) have no route of their own. The lint

@@ -12,6 +12,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_access::{Action, AuthMethod, Resource};
 use registrar_api as api;
+use registrar_registry::RestoredKey;
 use registrar_store::{KeyId, KeyItem, SecretHash};
 
 pub(crate) static EXPORT: Route = Route::post(
@@ -51,7 +52,11 @@ pub(super) async fn restore(call: &Call) -> Result<(), RequestError> {
         to_key_item(call.read_own("restore.request")?).ok_or_else(|| invalid("its id or a hash has another form"))?;
     check_key(&key)?;
     call.registry().begin_policy(random()?).await?;
-    if call.registry().restore_key(&key).await? { Ok(()) } else { Err(invalid("another key has its id")) }
+    match call.registry().restore_key(&key).await? {
+        RestoredKey::Stored => Ok(()),
+        RestoredKey::Differs => Err(invalid("another key has its id")),
+        RestoredKey::Revoked => Err(invalid("this registry has revoked it, so it stays revoked; create a new key")),
+    }
 }
 
 fn show(key: KeyItem) -> api::HashedKey {

@@ -35,7 +35,7 @@ pub(crate) static LIST: Route = Route::get(
         success: Success::json("The rules, by name.", List(&Named(api::ContentRule::NAME))),
     },
 )
-.details("Only in registrar. They are the rules of the whole registry, also below the prefix of a context.");
+.details("Only in registrar. They are the rules of the whole registry, also below the prefix of a context. A caller sees those that can apply to the subjects of its grants.");
 
 async fn list(call: Call) -> HandlerResult {
     all(&call.registry().content_rules().await?)

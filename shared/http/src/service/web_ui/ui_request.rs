@@ -177,6 +177,26 @@ impl<'a> UiRequest<'a> {
         })
     }
 
+    /// Whether the session with this id has been ended by signing out, on any server. The error is the response that a
+    /// REST request would get.
+    pub fn has_session_ended(&self, session: u128) -> BoxFuture<'_, Result<bool, Response<Bytes>>> {
+        Box::pin(async move {
+            let has_ended = self.registry.store().has_session_ended(session).await;
+            has_ended.map_err(|error| self.refuse(RequestError::Registry(error.into())))
+        })
+    }
+
+    /// Ends a session on every server for the next `seconds`. Returns false if this process cannot write that down.
+    pub fn end_session(&self, session: u128, seconds: u64) -> BoxFuture<'_, bool> {
+        Box::pin(async move {
+            if self.options().replica {
+                return false;
+            }
+            let ended = self.registry.store().end_session(session, seconds).await;
+            ended.inspect_err(|error| tracing::warn!(%error, "a session was ended only in its browser")).is_ok()
+        })
+    }
+
     /// Signs a user in with an API key, given as its id and its secret, or whole in `secret`. The error is the response
     /// that a REST request would get, with its [`Delay`](crate::protocol::reply::Delay).
     pub fn sign_in<'c>(&'c self, id: &'c str, secret: &'c str) -> BoxFuture<'c, Result<UiUser, Response<Bytes>>> {

@@ -70,6 +70,7 @@ fn one_of_each_kind(random: &mut Rng) -> Vec<Key> {
         Key::Fetch(FetchedSchema::Id(context, id), FetchKind::Read, name(random)),
         Key::Fetch(FetchedSchema::Guid(guid), FetchKind::Write, name(random)),
         Key::Refusal(name(random)),
+        Key::EndedSession(name(random)),
         Key::Policy,
         Key::Epoch(copy),
         Key::ResponseEpoch(copy),
