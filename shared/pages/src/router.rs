@@ -10,7 +10,7 @@ use crate::session::{Cookie, Session, Signer};
 use crate::site::Site;
 use crate::{assets, html, pages, response};
 use bytes::Bytes;
-use futures_util::future::{BoxFuture, FutureExt};
+use futures_util::future::{BoxFuture, FutureExt, join};
 use http::header::{ALLOW, ORIGIN, SET_COOKIE};
 use http::{HeaderValue, Method, Response, StatusCode};
 use registrar_explain::ExampleSearch;

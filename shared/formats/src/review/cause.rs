@@ -32,6 +32,10 @@ pub struct Cause {
     /// A reason why the suggested `edit` may be the wrong fix, such as that a rename is only guessed from the order of
     /// the fields.
     pub doubt: Option<String>,
+    /// A sentence on what is misread, if the two schemas alone prove that every written value is read as another one.
+    /// That holds for a decimal with another scale, a time with another unit, and a Protobuf field that takes the
+    /// number of another one.
+    pub misreading: Option<String>,
 }
 
 /// The part that an example record must contain so that a schema change makes the reader refuse or misread it. It uses

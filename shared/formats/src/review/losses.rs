@@ -69,6 +69,20 @@ pub fn losses(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: P
     Losses { found: search.found, exceeded: searched.err() }
 }
 
+/// Whether a search for losses between two versions can find a [`Cause::misreading`]. It is much cheaper than that
+/// search, and false only if the search would find none.
+pub fn may_misread(new: Version<'_>, old: Version<'_>) -> bool {
+    let has_meanings = |(schema, references): Version<'_>| {
+        let mut texts = references.iter().map(|reference| reference.text.as_str()).chain([schema.text()]);
+        texts.any(|text| text.contains("logicalType") || text.contains("connect.name"))
+    };
+    match (new.0, old.0) {
+        (Schema::Avro(_), Schema::Avro(_)) => has_meanings(new) && has_meanings(old),
+        (Schema::Protobuf(new), Schema::Protobuf(old)) => new.may_renumber(old),
+        _ => false,
+    }
+}
+
 /// A search for data losses, which compares a new schema version with the latest one, and then with older ones from new
 /// to old.
 pub(super) struct LossSearch<'s> {

@@ -67,7 +67,7 @@ pub use inspect::{Fingerprints, field_at, fingerprints, links, outline};
 pub use lint::lint;
 pub use lint_rule::{Lint, LintRule};
 pub use loss_kind::LossKind;
-pub use losses::{DATA_LOSS_RULE, Loss, Losses, losses};
+pub use losses::{DATA_LOSS_RULE, Loss, Losses, losses, may_misread};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
 #[doc(hidden)]

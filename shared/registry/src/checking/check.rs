@@ -26,6 +26,7 @@ impl Registry {
         let config = state.effective(&self.settings);
         let (candidate, broken) = Box::pin(self.posted(&state, &request, options)).await?;
         let has_versions = state.head.live > 0;
+        let first_read = state.clone();
         let mut read = Some(state);
         let earlier_versions = self.retry("check compatibility", || {
             let read = read.take();
@@ -41,7 +42,7 @@ impl Registry {
                 self.earlier_versions(&state, config).await
             }
         });
-        let verdict = self.verdict(subject, &candidate, broken, earlier_versions.await?, &config).await?;
+        let verdict = self.verdict(&first_read, &candidate, broken, earlier_versions.await?, &config).await?;
         Ok(self.keepable_if(has_versions, verdict))
     }
 
@@ -64,7 +65,7 @@ impl Registry {
         }
         let config = state.effective(&self.settings);
         let (candidate, broken) = Box::pin(self.posted(&state, &request, options)).await?;
-        let verdict = self.verdict(subject, &candidate, broken, row.into_iter().collect(), &config).await?;
+        let verdict = self.verdict(&state, &candidate, broken, row.into_iter().collect(), &config).await?;
         Ok(self.keepable_if(state.head.live > 0, verdict))
     }
 
@@ -118,14 +119,22 @@ impl Registry {
     /// messages of violated content rules, which also make the result incompatible.
     async fn verdict(
         &self,
-        subject: &Subject,
+        state: &SubjectState,
         candidate: &Candidate,
         broken: Vec<String>,
         earlier_versions: Vec<VersionRow>,
         config: &EffectiveConfig,
     ) -> Result<CompatibilityResult, RegistryError> {
-        let Conflict { messages, advice, .. } =
-            self.incompatibilities(subject, candidate, earlier_versions, config).await?;
+        let subject = &state.subject;
+        let mut conflict = self.incompatibilities(subject, candidate, earlier_versions, config).await?;
+        if conflict.messages.is_empty() && !state.mode().takes_ids() {
+            conflict = self.with_misreadings(conflict, subject, candidate, config);
+            if !conflict.messages.is_empty() && Box::pin(self.is_existing_version(subject, candidate)).await? {
+                conflict = Conflict::default();
+            }
+        }
+
+        let Conflict { messages, advice, .. } = conflict;
         self.count_check(config.level, messages.is_empty());
         let messages: Vec<_> = broken.into_iter().chain(messages).collect();
         Ok(CompatibilityResult { is_compatible: messages.is_empty(), messages, advice })

@@ -39,6 +39,7 @@ pub(crate) struct Conflict {
 #[derive(Clone, Debug)]
 pub(crate) struct ComparedVersion {
     pub(crate) form: LazySchema,
+    pub(crate) version: Version,
     /// Whether the caller may read all schemas that the compared version refers to.
     pub(crate) is_readable: bool,
 }

@@ -28,6 +28,13 @@ struct CheckProgress {
     previous: Option<Box<ComparedVersion>>,
 }
 
+impl EffectiveConfig {
+    /// Returns the last message of an incompatibility, which names the settings of the check.
+    pub(super) fn trailer(&self) -> String {
+        format!("{{validateFields: '{}', compatibility: '{}'}}", self.validate_fields, self.level.name())
+    }
+}
+
 impl Registry {
     /// Checks the compatibility of `candidate` with `earlier_versions` (oldest first). The result has no messages if it
     /// is compatible. Only a transitive level compares disabled versions.
@@ -57,9 +64,7 @@ impl Registry {
         let conflict = self.first_conflict(subject, candidate, deciding, config).await?;
         messages.extend(conflict.messages);
         if !messages.is_empty() {
-            let fields = config.validate_fields;
-            let level = config.level.name();
-            messages.push(format!("{{validateFields: '{fields}', compatibility: '{level}'}}"));
+            messages.push(config.trailer());
         }
         Ok(Conflict { messages, ..conflict }.shown_if(|| self.sees(subject)))
     }
@@ -136,7 +141,11 @@ impl Registry {
         let neighbour = previous.map(|previous| previous.form);
         let conflict = self.compare_unless_cached(candidate, &stored, neighbour, row.version, config, progress).await?;
 
-        let compared = Box::new(ComparedVersion { form: stored.form.clone(), is_readable: stored.is_readable });
+        let compared = Box::new(ComparedVersion {
+            form: stored.form.clone(),
+            version: row.version,
+            is_readable: stored.is_readable,
+        });
         if content.schema_type == SchemaType::Protobuf
             && !content.references.is_empty()
             && content.text.len() <= MAX_KEPT_BYTES

@@ -4,9 +4,11 @@ mod check;
 mod compare;
 mod conflicts;
 mod later_versions;
+mod misreading;
 mod objections;
 mod selection;
 
 pub(crate) use check::count_verdict;
-pub(crate) use compare::{ComparedVersion, Conflict};
+pub(crate) use compare::Conflict;
+pub(crate) use misreading::search_losses;
 pub(crate) use selection::availability_of;

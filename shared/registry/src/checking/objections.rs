@@ -6,7 +6,7 @@ use crate::protocol::SubjectState;
 use crate::retry::Abort;
 use crate::schema::{Candidate, ContentRead, IncomingSchema, Numbering, VersionFilter, VersionScope};
 use crate::{CheckOptions, DisabledUse, Registry, RegistryError, SchemaRequest};
-use registrar_model::SchemaContent;
+use registrar_model::{SchemaContent, Subject};
 
 /// The schema that a client has posted to a compatibility endpoint, with the request and its options.
 pub(super) struct SchemaToCheck<'a> {
@@ -103,6 +103,28 @@ impl Registry {
             Err(RegistryError::InvalidSchema(_)) => Ok(None),
             changed => changed.map(Some),
         }
+    }
+
+    /// Returns whether a registration of the candidate would return a version that the subject has.
+    pub(super) async fn is_existing_version(
+        &self,
+        subject: &Subject,
+        candidate: &Candidate,
+    ) -> Result<bool, RegistryError> {
+        let attempt = || async {
+            let state = self.subject_state(subject).await?;
+            let before = if state.head.live > 0 { self.predecessor(subject, &state.head).await? } else { None };
+            let before = before.and_then(|row| row.content);
+            let complete = candidate.with_inherited_contract(state.contract(), before.as_ref(), Numbering::Off)?;
+
+            for form in std::iter::once(candidate).chain(&complete) {
+                if self.has_content(&state, form).await? {
+                    return Ok(true);
+                }
+            }
+            Ok(false)
+        };
+        self.retry("look a checked schema up", attempt).await
     }
 
     /// Returns whether a live version of the subject has the candidate's schema. Fails if a disabled version has it.

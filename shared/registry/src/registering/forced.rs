@@ -28,7 +28,8 @@ impl Registry {
         let Registration { state, candidate, config, .. } = registration;
         let left_out = versions.drain(..versions.len().saturating_sub(MAX_VERSIONS)).count();
 
-        let found = match self.incompatibilities(&state.subject, candidate, versions, config).await {
+        let conflict = self.incompatibilities(&state.subject, candidate, versions, config).await;
+        let found = match conflict.map(|conflict| self.with_misreadings(conflict, &state.subject, candidate, config)) {
             Ok(conflict) if !conflict.messages.is_empty() => list(&self.breaks_in(registration, conflict)),
             Ok(_) if left_out == 0 => return Ok(None),
             Ok(_) => format!("the oldest {left_out} versions were not compared"),

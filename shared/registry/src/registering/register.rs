@@ -20,15 +20,17 @@
 //!
 //! See `docs/internals/storage.md#terms` for head, revision, row and sweep.
 
-use super::losses::record_losses;
+use super::losses::{record_losses, report_losses};
 use super::prepared_schema::{PreparedSchema, check_mode};
 use super::registration::Registration;
 use super::retry_state::RetryState;
-use crate::checking::{ComparedVersion, count_verdict};
+use crate::checking::{count_verdict, search_losses};
 use crate::protocol::SubjectState;
 use crate::retry::{Abort, restart_unless};
 use crate::schema::{ContentRead, Normalize};
-use crate::{PendingResponse, RegisterOptions, RegisterPurpose, Registered, Registry, RegistryError, SchemaRequest};
+use crate::{
+    LossReport, PendingResponse, RegisterOptions, RegisterPurpose, Registered, Registry, RegistryError, SchemaRequest,
+};
 use registrar_access::{Action, Resource};
 use registrar_model::{SchemaId, Subject};
 use registrar_settings::declared::REGISTRAR_REJECT_EMPTY_SUBJECT;
@@ -275,14 +277,12 @@ impl Registry {
             reads = self.read_for_registration(&registration).await?;
         }
 
-        // Step 5: content rules and compatibility can refuse. A loss of data only warns.
+        // Step 5: content rules and compatibility can refuse. So can a proven misreading; other losses only warn.
         let warnings = Box::pin(self.check_content_rules(&mut registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
-        let compared_version =
-            self.check_compatible(&mut registration, std::mem::take(&mut reads.earlier_versions)).await?;
+        let losses = self.check_compatible(&mut registration, std::mem::take(&mut reads.earlier_versions)).await?;
         registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
-        let losses = compared_version.and_then(|earlier| self.find_losses(&registration, &earlier));
 
         // Step 6: commit, unless the response would be too large to report it.
         let response = |id| {
@@ -307,13 +307,13 @@ impl Registry {
         Ok(Registered { losses, ..response(id)? })
     }
 
-    /// Refuses an incompatible schema. Otherwise returns the newest version that was compared, which `find_losses`
-    /// needs. A forced or imported schema is never refused here; what `force` has skipped is noted for the audit.
+    /// Refuses an incompatible schema. Otherwise returns the data losses against the newest version that was
+    /// compared. A forced or imported schema is never refused here; what `force` has skipped is noted for the audit.
     async fn check_compatible(
         &self,
         registration: &mut Registration<'_>,
         earlier_versions: Vec<VersionRow>,
-    ) -> Result<Option<Box<ComparedVersion>>, Abort> {
+    ) -> Result<Option<Box<LossReport>>, Abort> {
         if !registration.compares {
             if !earlier_versions.is_empty() {
                 let skipped = Box::pin(self.describe_skipped_check(registration, earlier_versions)).await?;
@@ -323,9 +323,16 @@ impl Registry {
         }
 
         let Registration { state, candidate, config, incoming, .. } = &*registration;
-        let conflict = self.incompatibilities(&state.subject, candidate, earlier_versions, config).await?;
+        let mut conflict = self.incompatibilities(&state.subject, candidate, earlier_versions, config).await?;
         if conflict.messages.is_empty() {
-            return Ok(conflict.compared);
+            let Some(earlier) = conflict.compared.take() else { return Ok(None) };
+            let findings = search_losses(candidate, &earlier, config);
+            if let Some(findings) = &findings {
+                conflict = self.misreadings_in(&state.subject, findings, &earlier, config);
+            }
+            if conflict.messages.is_empty() {
+                return Ok(report_losses(findings, earlier.is_readable && self.sees(&state.subject)));
+            }
         }
 
         self.confirm_unchanged(state).await?;

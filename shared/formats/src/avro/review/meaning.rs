@@ -62,6 +62,8 @@ pub(super) struct Misreading {
     pub(super) effect: String,
     /// A value, as JSON, that an example message should hold to show the misreading, or `None` if none is suggested.
     pub(super) value: Option<String>,
+    /// Whether every value is read with another scale or unit.
+    pub(super) is_rescaled: bool,
 }
 
 /// An Avro type, with access to the properties that give its values a meaning, such as `logicalType` and
@@ -195,6 +197,14 @@ fn keeps_meaning(written: Meaning<'_>, read: Meaning<'_>) -> bool {
     }
 }
 
+fn is_rescaled(written: Meaning<'_>, read: Meaning<'_>) -> bool {
+    match (written, read) {
+        (Meaning::Decimal { scale: from, .. }, Meaning::Decimal { scale: to, .. }) => from != to,
+        (Meaning::Time(from, _), Meaning::Time(to, _)) => from != to,
+        _ => false,
+    }
+}
+
 fn decimal_text(digits: &str, scale: i32) -> String {
     Decimal { negative: false, digits: digits.to_owned(), scale: scale.into() }.to_java()
 }
@@ -234,7 +244,7 @@ pub(super) fn find_misreading(reader: AnnotatedType<'_>, writer: AnnotatedType<'
                 ),
             ),
         };
-        return Some(Misreading { kind, effect, value: None });
+        return Some(Misreading { kind, effect, value: None, is_rescaled: is_rescaled(written, read) });
     }
 
     find_lossy_conversion(reader, writer)
@@ -266,7 +276,7 @@ fn find_lossy_conversion(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -
     let rounding = |bits: u32| {
         let nearest = 1_u64 << bits;
         let effect = format!("large numbers are rounded: {} is read as {nearest}", nearest + 1);
-        Misreading { kind: LossKind::PrecisionLost, effect, value: Some((nearest + 1).to_string()) }
+        Misreading { kind: LossKind::PrecisionLost, effect, value: Some((nearest + 1).to_string()), is_rescaled: false }
     };
 
     Some(match (writer.primitive()?, reader.primitive()?) {
@@ -278,6 +288,7 @@ fn find_lossy_conversion(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -
             kind: LossKind::BytesReadAsText,
             effect: "bytes that are not UTF-8 are lost: 0xFF is refused or read as U+FFFD".to_owned(),
             value: Some("\"\\u00ff\"".to_owned()),
+            is_rescaled: false,
         },
         (Primitive::Int, Primitive::Int) if reader.connect_bits() < writer.connect_bits() => {
             let value = 1_u32 << (reader.connect_bits() - 1);
@@ -285,6 +296,7 @@ fn find_lossy_conversion(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -
                 kind: LossKind::ValueDoesNotFit,
                 effect: format!("Kafka Connect reads {value} as -{value}"),
                 value: None,
+                is_rescaled: false,
             }
         }
         _ => return None,

@@ -1,6 +1,6 @@
 //! The methods of `ProtobufSchema` that find the causes of differences, and compare a client's schema with a file.
 
-use super::losses::find_shared_numbers;
+use super::losses::{find_shared_numbers, has_renumbered_field};
 use super::{causes, spelling};
 use crate::direction::Direction;
 use crate::protobuf::built_in;
@@ -13,6 +13,11 @@ use crate::{Difference, NamedText};
 use std::collections::HashSet;
 
 impl ProtobufSchema {
+    /// Whether a field may have another number than in `old`. It is false only if that is sure.
+    pub(crate) fn may_renumber(&self, old: &Self) -> bool {
+        !self.has_imports_of(old) || has_renumbered_field(&self.file().types, &old.file().types)
+    }
+
     /// Returns the risks to data that show without an earlier version: fields or constants of a type that share a
     /// number.
     pub(crate) fn own_losses(&self) -> Vec<Cause> {

@@ -450,9 +450,10 @@ impl<'a> CauseFinder<'a> {
             )
         });
 
-        let Some(Misreading { kind, effect, value }) = misreading else { return };
+        let Some(Misreading { kind, effect, value, is_rescaled }) = misreading else { return };
         let cause = self.type_change(visit, reader.annotation().zip(writer.annotation()), &format!(", so {effect}"));
-        self.add(Cause { kind: kind.name(), probe: Probe { value, ..Probe::default() }, ..cause });
+        let misreading = is_rescaled.then(|| cause.sentence.clone());
+        self.add(Cause { kind: kind.name(), probe: Probe { value, ..Probe::default() }, misreading, ..cause });
     }
 
     fn add_unreadable_defaults(&mut self, pair: TypePair, budget: &mut Budget) -> Result<(), Exceeded> {

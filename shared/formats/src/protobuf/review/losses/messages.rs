@@ -3,7 +3,7 @@
 use super::types::{FieldType, NamedType, ValueType};
 use super::{PairName, TypePair};
 use crate::protobuf::descriptors::default_value::{DefaultValue, parse_integer};
-use crate::protobuf::model::{Field, Label, Message};
+use crate::protobuf::model::{Field, Label, Message, Type};
 use crate::protobuf::outline::labelled;
 use crate::protobuf::parsing::scope::Scope;
 use crate::review::cause::{Cause, Step, brief};
@@ -14,9 +14,30 @@ use std::sync::Arc;
 
 type FieldsByNumber<'a> = BTreeMap<i32, &'a Field>;
 
+fn all_fields(message: &Message) -> impl Iterator<Item = &Field> {
+    message.fields.iter().chain(message.oneofs.items.iter().flat_map(|oneof| &oneof.fields))
+}
+
 fn fields_by_number(message: &Message) -> FieldsByNumber<'_> {
-    let in_oneofs = message.oneofs.items.iter().flat_map(|oneof| &oneof.fields);
-    message.fields.iter().chain(in_oneofs).map(|field| (field.tag, field)).collect()
+    all_fields(message).map(|field| (field.tag, field)).collect()
+}
+
+/// Whether a field of the messages `new`, or of those within them, has another number than its namesake in `old`.
+pub(in crate::protobuf::review) fn has_renumbered_field(new: &[Type], old: &[Type]) -> bool {
+    let mut pending = vec![(new, old)];
+    while let Some((new, old)) = pending.pop() {
+        let by_name: HashMap<_, _> = old.iter().map(|one| (one.name(), one)).collect();
+        for (new, old) in new.iter().filter_map(|one| Some((one, *by_name.get(one.name())?))) {
+            let (Some(new_message), Some(old_message)) = (new.message(), old.message()) else { continue };
+            let numbers: HashMap<_, _> = all_fields(old_message).map(|field| (&field.name, field.tag)).collect();
+            if all_fields(new_message).any(|field| numbers.get(&field.name).is_some_and(|&number| number != field.tag))
+            {
+                return true;
+            }
+            pending.push((new.nested(), old.nested()));
+        }
+    }
+    false
 }
 
 struct TypedField<'a> {
@@ -83,7 +104,11 @@ impl<'a> TypePair<'_, 'a> {
             {
                 let (_, written_number) = direction.arrange(new_number, old_number);
                 let read_as = reader_fields.get(&written_number).map(|field| &*field.name);
-                losses.push(self.number_change(&old_field.name, new_number, old_number, read_as));
+                let change = self.number_change(&old_field.name, new_number, old_number, read_as);
+                let misreading = old_fields
+                    .get(&new_number)
+                    .map(|former| self.number_reuse(&old_field.name, &former.name, new_number, "field").sentence);
+                losses.push(Cause { misreading, ..change });
                 if let Some(new_field) = new_fields.get(&old_number) {
                     losses.push(self.number_reuse(&new_field.name, &old_field.name, old_number, "renumbered field"));
                 }

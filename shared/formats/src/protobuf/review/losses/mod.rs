@@ -7,6 +7,7 @@ mod messages;
 mod shared_numbers;
 mod types;
 
+pub(super) use messages::has_renumbered_field;
 pub(super) use shared_numbers::find_shared_numbers;
 
 use crate::direction::Direction;
