@@ -54,13 +54,14 @@ pub(crate) struct DirectTransport {
 
 impl DirectTransport {
     pub(super) async fn open(place: &DataLocation) -> Result<Self, String> {
-        Self::over(place.open(0, false).await?.store)
+        Self::over(place.open(0, false).await?.store, place)
     }
 
-    pub(super) fn over(store: Store) -> Result<Self, String> {
+    pub(super) fn over(store: Store, place: &DataLocation) -> Result<Self, String> {
         let mut principal = owner()?;
         principal.grants.push(Grant::everywhere(Role::Administrator));
         let mut settings = settings()?;
+        settings.registry.may_replace_another = matches!(place, DataLocation::Table { .. });
         settings.http.auth.mode = Some(AccessMode::Keys);
         let registry = Registry::new(store, settings.registry);
         Ok(Self { service: service(registry, settings.http), principal })

@@ -74,7 +74,7 @@ fn stack_name(table: &str) -> Option<&str> {
 /// user has not named.
 async fn table_has_schemas(place: &DataLocation) -> Result<bool, Failure> {
     let store = Box::pin(place.open(0, true)).await.map_err(|error| error.to_string())?.store;
-    has_schemas(&RegistryClient::InProcess(Box::new(DirectTransport::over(store)?))).await
+    has_schemas(&RegistryClient::InProcess(Box::new(DirectTransport::over(store, place)?))).await
 }
 
 async fn has_schemas(client: &RegistryClient) -> Result<bool, Failure> {

@@ -61,8 +61,8 @@ pub(crate) struct Import {
     /// Permanently delete the copies that the source lacks, if a watch with this state file follows them or has reported them as missing
     #[arg(long, conflicts_with_all = ["abandon", "only", "complete", "from_topic_dump", "from_bundle", "from_folder"])]
     delete_missing: bool,
-    /// The lowest id for schemas that are registered later, in any context; for a restore, it must be above all ids
-    /// that were ever assigned
+    /// The lowest id for schemas that are registered later, in any context; it can only raise the first id,
+    /// which is 100,000 above the highest id of a file
     #[arg(long, value_name = "ID", value_parser = super::restore::first_id, conflicts_with_all = ["abandon", "watch", "from_glue"])]
     first_id: Option<SchemaId>,
     /// The file that keeps the old modes until the import has ended, and what a watch has written
@@ -209,6 +209,7 @@ impl Import {
         let mapping = Mapping { skip, skip_file, keep_config, keep_mode, rename, map_context };
         let only = only.into_iter().map(SubjectGlob).collect();
         let complete = self.source.complete;
+        let is_of_export = self.source.from_bundle.is_some() || self.source.from_folder.is_some();
         let options = ImportOptions {
             dry_run: self.dry_run,
             watch: self.watch,
@@ -217,7 +218,8 @@ impl Import {
             mapping,
             only,
             complete,
-            is_of_export: self.source.from_bundle.is_some() || self.source.from_folder.is_some(),
+            is_of_export,
+            is_of_file: is_of_export || self.source.from_topic_dump.is_some(),
             first_id: self.first_id.map(SchemaId::get),
             note,
         };

@@ -128,6 +128,7 @@ pub(crate) async fn init(
     check_variables(std::env::vars_os(), &settings.http.values).map_err(InitError)?;
     let identity = &function_identity().await.map_err(InitError)?;
 
+    settings.registry.may_replace_another = true;
     settings.http.codecs = codecs;
     settings.http.pages.served = match pages {
         Some(pages) => Some(served_pages(pages, !config.is_sam_local, identity, &lookup)?),

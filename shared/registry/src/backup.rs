@@ -119,6 +119,7 @@ impl Registry {
     ) -> Result<(), RegistryError> {
         self.retry("reserve ids", || async {
             self.store.check_layout(true).await?;
+            self.choose_first_id().await?;
             let range = self.store.id_range();
             if let Some(floor) = floor {
                 if floor > range.last() {

@@ -56,6 +56,9 @@ pub struct Settings {
     /// The range from which new schemas get their ids. Registries that write independently need ranges that do not
     /// overlap.
     pub id_range: IdRange,
+    /// Whether the registry may take the place of another one, so that its first id comes from the clock. No declared
+    /// setting decides that, but where the registry runs.
+    pub may_replace_another: bool,
     /// The most references that one schema may have. It is not more than [`MAX_REFERENCES`].
     pub max_references: usize,
     /// The most pins, the records of a schema's references, that one transaction removes. It is not more than
@@ -112,6 +115,7 @@ impl Settings {
             exporter_destinations: crate::Destinations::default(),
             protobuf_rules: if has_older_rules { ProtobufRules::UpTo8_3_1 } else { ProtobufRules::Newest },
             id_range: values.get(&declared::REGISTRAR_ID_RANGE),
+            may_replace_another: false,
             max_references: values.get(&declared::REGISTRAR_MAX_REFERENCES).min(MAX_REFERENCES),
             pins_per_commit: values.get(&declared::REGISTRAR_PINS_PER_COMMIT),
             max_reference_closure: values.get(&declared::REGISTRAR_MAX_REFERENCE_CLOSURE),

@@ -76,7 +76,8 @@ impl ServeOptions {
             values.set(certificate_rules, "DEFAULT", Origin::Variable).map_err(|error| error.to_string())?;
         }
 
-        let settings = ServerSettings::read(&values).map_err(|error| error.to_string())?;
+        let mut settings = ServerSettings::read(&values).map_err(|error| error.to_string())?;
+        settings.registry.may_replace_another = confluent.has_kafkastore;
         crate::access::check_settings(&settings.http.auth)?;
 
         let audit_file = values.get(&declared::REGISTRAR_AUDIT_FILE).map(std::path::absolute).transpose();

@@ -136,6 +136,9 @@ impl DataLocation {
             warn_of_adjacent_registry(folder);
         }
 
+        let is_access_given = settings.http.values.origin(&declared::REGISTRAR_ACCESS).is_some();
+        settings.registry.may_replace_another |= is_access_given || matches!(self, Self::Table { .. });
+
         let cache_bytes = self.divide_cache_memory(&mut settings.http);
         let is_range_set = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).is_some();
         let id_range = is_range_set.then_some(settings.registry.id_range);

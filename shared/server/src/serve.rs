@@ -64,6 +64,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
 
     spawn_store_tasks(&opened.store, &settings.http, audit_file, may_write)?;
 
+    settings.registry.may_replace_another |= !settings.http.is_on_loopback;
     let registry = Registry::new(opened.store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
     let long_work = start_threads_for_long_work(&settings.http, &place)?;
     let store = registry.store().clone();

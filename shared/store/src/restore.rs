@@ -1,7 +1,7 @@
 //! The writes that make a restored backup safe to use. They keep lost schema ids and version numbers from being
 //! assigned again, and invalidate cached responses and the cursors of the feed of changes.
 
-use crate::layout::ids::{FLOOR, FLOOR_OF_ALL, RANGE, RESTORED_AFTER, RESTORING};
+use crate::layout::ids::{FLOOR, FLOOR_OF_ALL, RANGE, RESTORED_AFTER, RESTORING, START};
 use crate::schemas::counter::LAST;
 use crate::subjects::head::{LOST_THROUGH, REVISION};
 use crate::table::attributes::{number, text};
@@ -17,6 +17,7 @@ impl Store {
         let mut edits = vec![Edit::Set(RESTORING, Value::Flag(true))];
         edits.extend(ids.floor.map(|floor| Edit::Set(FLOOR, number(floor.get()))));
         edits.extend(ids.floor_of_all.map(|floor| Edit::Set(FLOOR_OF_ALL, number(floor.get()))));
+        edits.extend(ids.start.map(|start| Edit::Set(START, number(start.get()))));
         edits.extend(ids.restored_after.map(|checksum| Edit::Set(RESTORED_AFTER, number(checksum))));
         if !self.has_layout().await? {
             let (name, value) = self.layout_of_remains().await?.unwrap_or(Layout::Current).attribute();

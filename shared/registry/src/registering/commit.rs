@@ -57,6 +57,7 @@ impl Registry {
         if !state.has_layout() || !self.store.has_seen_layout() {
             Box::pin(self.store.check_layout(true)).await?;
         }
+        self.choose_first_id().await?;
         let body = Body::encode(&candidate.content, candidate.keys().hash, self.store.keys())?;
 
         let has_written_hint = self.read_share_and_write_hint(registration, &mut reads).await?;
@@ -97,6 +98,14 @@ impl Registry {
         retry_state.committed();
         registration.record_metrics();
         Ok(id)
+    }
+
+    /// Stores a first id from the clock, if this registry needs one and has no ids yet.
+    pub(crate) async fn choose_first_id(&self) -> Result<(), StoreError> {
+        if self.settings.may_replace_another && !self.settings.exact_confluent {
+            Box::pin(self.store.choose_first_id()).await?;
+        }
+        Ok(())
     }
 
     /// Reads the *share*, the item that counts this subject's uses of the schema's id, into `reads` if the transaction

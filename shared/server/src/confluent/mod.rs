@@ -41,6 +41,8 @@ pub(crate) struct ConfluentSettings {
     pub(crate) ignored: Vec<String>,
     /// Whether any setting of Confluent's server is given, even one that is ignored.
     pub(crate) are_given: bool,
+    /// Whether a `kafkastore` setting is given, so that a Confluent server has probably had this place before.
+    pub(crate) has_kafkastore: bool,
 }
 
 impl ConfluentSettings {
@@ -68,7 +70,9 @@ impl ConfluentSettings {
     /// one that switches on a protection of the registry, such as authentication, is an error.
     fn translate(mut properties: Pending) -> Result<Self, String> {
         let are_given = !properties.is_empty();
-        let mut settings = Self { listeners: properties.remove("listeners"), are_given, ..Self::default() };
+        let has_kafkastore = properties.keys().any(|name| name.starts_with("kafkastore."));
+        let mut settings =
+            Self { listeners: properties.remove("listeners"), are_given, has_kafkastore, ..Self::default() };
         check_methods(&mut properties)?;
         settings.ignored.extend(settle_body_limit(&mut properties));
 

@@ -11,6 +11,7 @@ use std::sync::{MutexGuard, PoisonError};
 
 pub(crate) const FLOOR: &str = "fi";
 pub(crate) const FLOOR_OF_ALL: &str = "fa";
+pub(crate) const START: &str = "fs";
 pub(crate) const RANGE: &str = "ir";
 pub(crate) const IDENTITY: &str = "ri";
 pub(crate) const RESTORING: &str = "rs";
@@ -33,6 +34,9 @@ pub struct StoredIds {
     /// The lowest id that any range may assign since a restore. A range that ends below it assigns no more ids, because
     /// nothing tells how far that range had come.
     pub floor_of_all: Option<SchemaId>,
+    /// The id at which the registry has begun, from the clock or 1. It binds only the id range that contains it, and is
+    /// `None` until [`Store::choose_first_id`] has run.
+    pub start: Option<SchemaId>,
     /// The range of new schema ids with which a local data folder was last served. A DynamoDB table stores none, since
     /// each of its regions has its own range.
     pub range: Option<IdRange>,
@@ -49,9 +53,14 @@ pub struct StoredIds {
 impl StoredIds {
     pub(crate) fn decode(layout: &Item) -> Result<Self, StoreError> {
         let item = Attributes::of(layout);
+        let id = |name| Ok::<_, StoreError>(item.optional_number(name)?.and_then(SchemaId::new));
+        let start = id(START)?;
+        let floor_of_all = id(FLOOR_OF_ALL)?;
         Ok(Self {
-            floor_of_all: item.optional_number(FLOOR_OF_ALL)?.and_then(SchemaId::new),
-            floor: item.optional_number(FLOOR)?.and_then(SchemaId::new),
+            // A floor that only repeats the start is there for older releases.
+            floor: id(FLOOR)?.filter(|&floor| Some(floor) != start).or(floor_of_all),
+            floor_of_all,
+            start,
             range: item.optional_text(RANGE)?.and_then(IdRange::parse),
             identity: item.optional_number(IDENTITY)?,
             restored_after: item.optional_number(RESTORED_AFTER)?,
@@ -61,10 +70,14 @@ impl StoredIds {
 
     /// Returns the id range of a process that is configured with `setting`. If that covers all ids, a stored range
     /// replaces it. A floor, the lowest id that is safe after a restore, raises the start of the range only if the
-    /// range contains it. Any other floor belongs to another region.
+    /// range contains it. Any other floor belongs to another region. The registry's `start` applies likewise.
     pub fn applied_to(self, setting: IdRange) -> IdRange {
         let range = if setting == IdRange::ALL { self.range.unwrap_or(setting) } else { setting };
-        let floor = [self.floor, self.floor_of_all].into_iter().flatten().filter(|&floor| range.contains(floor)).max();
+        let floor = [self.floor, self.floor_of_all, self.start]
+            .into_iter()
+            .flatten()
+            .filter(|&floor| range.contains(floor))
+            .max();
         floor.and_then(|floor| IdRange::new(floor, range.last())).unwrap_or(range)
     }
 }
@@ -73,6 +86,12 @@ impl Store {
     /// Returns the range from which this process assigns new schema ids, after any limit that a restore has set.
     pub fn id_range(&self) -> IdRange {
         self.stored_ids().applied_to(self.shared.ids)
+    }
+
+    /// Returns [`Store::id_range`] without the first id that the clock has given. That id keeps no distance from the ids of
+    /// another registry that is still in use.
+    pub fn reserved_range(&self) -> IdRange {
+        StoredIds { start: None, ..self.stored_ids() }.applied_to(self.shared.ids)
     }
 
     /// Returns the table's limits on new schema ids, as far as this process has read them. It makes no read.
@@ -136,7 +155,8 @@ impl Store {
         // Reads may end in any order, and a floor never falls.
         let floor = before.floor.max(read.floor);
         let floor_of_all = before.floor_of_all.max(read.floor_of_all);
-        *known = Some(StoredIds { floor, floor_of_all, identity, ..read });
+        let start = before.start.max(read.start);
+        *known = Some(StoredIds { floor, floor_of_all, start, identity, ..read });
     }
 
     fn known_ids(&self) -> MutexGuard<'_, Option<StoredIds>> {

@@ -3,6 +3,7 @@
 
 mod first_layout;
 pub(crate) mod ids;
+mod start;
 mod upgrade;
 
 use crate::protocol::key::{COPIES, Key, Scope};

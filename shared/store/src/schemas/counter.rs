@@ -115,7 +115,9 @@ impl Store {
         let last = self.counters(context).await?.into_iter().filter_map(Counter::given).max();
         // The ids below the floor of a restore are lost, not free. A copy of this registry must not give them out
         // either.
-        let last = last.max(self.stored_ids().floor.map(|floor| u64::from(floor.get().saturating_sub(1))));
+        let stored = self.stored_ids();
+        let start = stored.start.filter(|&start| start > SchemaId::FIRST && start == self.id_range().first());
+        let last = last.max(stored.floor.max(start).map(|floor| u64::from(floor.get().saturating_sub(1))));
         // A counter of an earlier version may have moved past the last id.
         let last = last.map(|last| last.min(u64::from(SchemaId::MAX.get())));
         Ok(last.and_then(|last| i64::try_from(last).ok()).and_then(SchemaId::new))

@@ -11,6 +11,9 @@ use registrar_model::ContextName;
 use serde_json::json;
 use std::collections::BTreeMap;
 
+/// How far above the highest id of a file new ids continue.
+pub(super) const GAP: u32 = 100_000;
+
 /// The schema ids that an import's source has assigned, even to subjects that are not copied. The target must not give
 /// them to new schemas.
 #[derive(Default)]
@@ -45,33 +48,13 @@ impl GivenIds {
         Ok(())
     }
 
-    /// Returns the warnings for an import from an export: the target may reuse the version numbers that the source
-    /// assigned after the export and, without `first_id`, also the schema ids.
-    pub(super) fn warnings(&self, first_id: Option<u32>) -> Vec<String> {
-        let versions = "warning: version numbers that were assigned after the export may be used again".to_owned();
-        if first_id.is_some() {
-            return vec![versions];
-        }
-        let lowest = self.floor.unwrap_or(1);
-        let from = |(context, id): (&ContextName, &u32)| {
-            format!("from {} on in context {}", id.saturating_add(1).max(lowest), context.as_str())
-        };
-        let mut places: Vec<_> = self.highest.iter().map(from).collect();
-        places.push(format!("from {lowest} on in any other context"));
-        let ids = format!(
-            "warning: ids that were assigned after the export may be given out again, {}; to prevent that, run this command with a \
-             --first-id above all ids that were ever assigned, before any producer writes",
-            places.join(", ")
-        );
-        vec![ids, versions]
-    }
-
     /// Keeps the target from giving new schemas the ids that the source has used. If `--first-id` or the source sets a
-    /// lowest id for new schemas in every context, it stores that on the target. If the target replaces the source of
-    /// an export, it also raises each context's id counter.
+    /// lowest id for new schemas in every context, it stores that on the target.
     ///
-    /// If the target refuses, that is only a warning, unless it refuses the lowest id and the user has given
-    /// `--first-id`.
+    /// A file lacks the ids that were assigned after it was written, so new ids continue `GAP` above its highest. That
+    /// holds for all contexts if the target replaces the source, and otherwise for those of the file.
+    ///
+    /// If the target refuses, that is only a warning, unless the user has given `--first-id`.
     pub(super) async fn reserve(
         &self,
         api: &Api,
@@ -79,10 +62,14 @@ impl GivenIds {
         target: &mut Inventory,
         replaces_source: bool,
     ) -> Result<(), Failure> {
+        let after_gaps = if options.is_of_file { self.after_gaps(api, options).await? } else { BTreeMap::new() };
+        let after_all =
+            if replaces_source && target.catalog.is_some() { after_gaps.values().copied().max() } else { None };
+
         // The floor applies to all contexts, so a partial import into a registry in use does not copy it.
         let is_whole = options.only.is_empty() && options.mapping.map_context.is_empty();
         let source_floor = if replaces_source || is_whole { self.floor } else { None };
-        let floor = options.first_id.max(source_floor);
+        let floor = options.first_id.max(source_floor).max(after_all);
         if let Some(first_id) = floor
             && floor > target.first_id
         {
@@ -97,35 +84,65 @@ impl GivenIds {
                     return Err(format!("the target does not take --first-id, so nothing is written: {why}").into());
                 }
                 Some(why) => (options.note)(&format!(
-                    "warning: a restore of the source has lost ids below {first_id}, which a new context of the target may give out again: {why}"
+                    "warning: the source may have assigned the ids below {first_id}, which a new context of the target may give out again: {why}"
                 )),
             }
         }
 
-        if replaces_source && options.is_of_export {
-            self.raise_counters(api, options, target).await?;
-        }
-        Ok(())
+        let last_ids = after_gaps.into_iter().map(|(context, next)| (context, next - 1));
+        let behind: Vec<_> = last_ids.filter(|(context, last)| target.highest_ids.get(context) < Some(last)).collect();
+        raise_counters(api, options, target, &behind).await
     }
 
-    /// Raises each id counter of the target that is below the source's highest id in that context.
-    async fn raise_counters(&self, api: &Api, options: &ImportOptions, target: &mut Inventory) -> Result<(), Failure> {
-        let behind: Vec<_> =
-            self.highest.iter().filter(|&(context, id)| target.highest_ids.get(context) < Some(id)).collect();
-        for group in behind.chunks(MAX_RESERVED_CONTEXTS) {
-            let highest_ids = group.iter().map(|&(context, &id)| (context.as_str().to_owned(), id)).collect();
-            if let Some(why) = send_reservation(api, target, ReservedIds { first_id: None, highest_ids }).await? {
+    /// Returns the lowest id for new schemas in each context of a file. It warns of a context for which the target's id
+    /// range has no room for the gap, and gives it none.
+    async fn after_gaps<'a>(
+        &'a self,
+        api: &Api,
+        options: &ImportOptions,
+    ) -> Result<BTreeMap<&'a ContextName, u32>, Failure> {
+        let range = super::reservation::range(api).await?;
+        let mut next_ids = BTreeMap::new();
+        for (context, &highest) in self.highest.iter().filter(|(_, highest)| **highest < range.last().get()) {
+            let mut next = highest + GAP;
+            if next > range.last().get() {
+                next = highest + 1;
                 (options.note)(&format!(
-                    "warning: the target may give out any id of the export that it has not imported: {why}"
+                    "warning: the id range {range} has no room for a gap above id {highest}, so context {} may give out ids that the source has assigned since",
+                    context.as_str()
                 ));
-                break;
             }
-            for &(context, &id) in group {
-                target.raise(context, id);
-            }
+            next_ids.insert(context, next);
         }
-        Ok(())
+        Ok(next_ids)
     }
+}
+
+/// Makes the target count on from an id in each of these contexts.
+async fn raise_counters(
+    api: &Api,
+    options: &ImportOptions,
+    target: &mut Inventory,
+    last_ids: &[(&ContextName, u32)],
+) -> Result<(), Failure> {
+    // Another product gets its gap from `reservation::raise_counters`, when the import ends.
+    if target.catalog.is_none() {
+        return Ok(());
+    }
+
+    for group in last_ids.chunks(MAX_RESERVED_CONTEXTS) {
+        let highest_ids = group.iter().map(|&(context, id)| (context.as_str().to_owned(), id)).collect();
+        if let Some(why) = send_reservation(api, target, ReservedIds { first_id: None, highest_ids }).await? {
+            (options.note)(&format!(
+                "warning: the target may give out any id of the file that it has not imported: {why}"
+            ));
+            break;
+        }
+        for &(context, id) in group {
+            target.raise(context, id);
+        }
+    }
+    Ok(())
 }
 
 /// Asks the target never to give these ids to new schemas. Returns the reason if it refuses, or is no registrar.

@@ -86,6 +86,8 @@ pub struct ImportOptions {
     pub deletes_missing: bool,
     /// Whether the source is an export, which lacks the ids that were assigned after it.
     pub is_of_export: bool,
+    /// Whether the source is an export or a dump of a topic. New ids then keep a distance from its highest id.
+    pub is_of_file: bool,
     /// The lowest id that a new schema may get in any context of the target.
     pub first_id: Option<u32>,
     /// The function that shows the import's notes and warnings to the user.

@@ -1,5 +1,6 @@
 //! Raises the target's id counters, so that it does not assign a schema id that the source has used.
 
+use super::floor::GAP;
 use super::modes;
 use crate::api::Api;
 use crate::inventory::Inventory;
@@ -9,9 +10,12 @@ use serde_json::json;
 use std::collections::BTreeSet;
 
 pub(super) const SUBJECT: &str = "registrar-import-highest-id";
+/// The id from which a second writer should count. The clock gives no registry a first id near it.
+const FIRST_OF_STANDBYS: u32 = 1_000_000_000;
 
 /// Raises the id counter of each context on the target to the source's highest id. The import may not have written that
-/// id, because its schema was skipped, was permanently deleted, or is in one of the `failed_subjects`.
+/// id, because its schema was skipped, was permanently deleted, or is in one of the `failed_subjects`. With
+/// `keeps_gap`, the counter is raised further, because the source may have assigned more ids.
 ///
 /// Confluent's API has no route for that, so a placeholder schema is imported with that id, and then deleted. No record
 /// is valid under that schema.
@@ -20,8 +24,11 @@ pub(super) async fn raise_counters(
     source: &Inventory,
     target: &Inventory,
     failed_subjects: &BTreeSet<&Subject>,
+    keeps_gap: bool,
 ) -> Result<(), Failure> {
     for (context, highest_id) in &source.highest_ids {
+        let after_gap = highest_id.checked_add(GAP - 1).filter(|id| *id < IdRange::ALL.last().get());
+        let highest_id = &if keeps_gap { after_gap.unwrap_or(*highest_id) } else { *highest_id };
         let placeholder = Subject::new(context.clone(), SUBJECT);
         if target.has_versions(&placeholder) {
             remove(api, &placeholder).await?;
@@ -98,7 +105,7 @@ pub(super) fn check_range(range: IdRange, source: &Inventory) -> Result<(), Stri
     Err(format!(
         "the target gives out the ids {range}, and the source is at {highest}; for --watch, start every process of the target \
          with a range far above that, such as REGISTRAR_ID_RANGE={}-{}",
-        highest.saturating_add(1_000_000),
+        highest.saturating_add(1_000_000).max(FIRST_OF_STANDBYS),
         IdRange::ALL.last()
     ))
 }

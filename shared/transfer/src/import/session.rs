@@ -298,7 +298,9 @@ impl<'a> Session<'a> {
             self.held() > 0 && target.versions.keys().all(|key| desired.inventory.versions.contains_key(key));
         let replaces = target.versions.is_empty() || is_resumed || self.options.first_id.is_some();
         if replaces && self.options.is_of_export {
-            self.print_once(desired.given.warnings(self.options.first_id));
+            self.print_once([
+                "warning: version numbers that were assigned after the export may be used again".to_owned()
+            ]);
         }
         if writes { desired.given.reserve(&self.api, self.options, target, replaces).await } else { Ok(()) }
     }

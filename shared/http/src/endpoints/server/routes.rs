@@ -122,7 +122,7 @@ pub(crate) static DEPLOYMENT: Route = Route::get(
 .without_table();
 
 async fn deployment(call: Call) -> HandlerResult {
-    json(&show_deployment(call.options(), call.registry().store().id_range()))
+    json(&show_deployment(call.options(), call.registry().store().reserved_range()))
 }
 
 /// The OpenAPI document of the REST API, as `GET /openapi.json` serves it. It is the checked-in file

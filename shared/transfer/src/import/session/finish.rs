@@ -44,7 +44,9 @@ impl Session<'_> {
         self.journal.placeholders.extend(reservation::placeholders(source));
         self.file.save(&self.journal)?;
         let failed_subjects = plan.conflicts.iter().chain(&self.refused).map(|finding| &finding.subject).collect();
-        reservation::raise_counters(api, source, &target, &failed_subjects).await?;
+        // A registrar has got its gap before the first write.
+        let keeps_gap = self.options.is_of_file && target.catalog.is_none();
+        reservation::raise_counters(api, source, &target, &failed_subjects, keeps_gap).await?;
 
         // Drafts and content rules wait for the end of a watch, since the source may remove them.
         // They precede the modes, because a read-only mode would refuse them.
