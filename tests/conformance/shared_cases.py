@@ -44,8 +44,9 @@ def run(path):
     cases = [json.loads(line) for line in path.read_text().splitlines() if line.strip()]
     with tempfile.TemporaryDirectory() as work:
         state = Path(work) / "state.json"
+        (Path(work) / "registrar.toml").write_text("exact_confluent = true\n")
         restart = "'%s' '%s' restart '%s'" % (sys.executable, process.__file__, state)
-        url = process.start_to_state(state, ["--data", str(Path(work) / "data")], reserved_address())["url"]
+        url = process.start_to_state(state, ["--data", str(Path(work) / "data"), "--config", str(Path(work) / "registrar.toml")], reserved_address())["url"]
         try:
             offered = set(Http(url).get("/schemas/types").json)
             chosen = [c["id"] for c in cases if types_posted(c) <= offered]

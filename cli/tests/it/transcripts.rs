@@ -17,6 +17,13 @@ fn each_entry_point_responds_as_confluent_did() -> ExitCode {
     exit_code(run())
 }
 
+#[test]
+fn the_default_settings_differ_from_confluent_only_where_they_are_safer() -> ExitCode {
+    let chosen = std::env::var("REGISTRAR_SEQUENCES").ok();
+    let counts = Transcripts::load(chosen.as_deref()).and_then(|all| all.replay_with_defaults(&Service));
+    exit_code(counts.map(|counts| print(&format!("sequences by their first departure: {counts:?}"))))
+}
+
 fn run() -> Result<()> {
     let chosen = std::env::var("REGISTRAR_SEQUENCES").ok();
     let is_sample = !is_long_run() && chosen.is_none() && std::env::var_os("REGISTRAR_ENTRY").is_none();

@@ -19,7 +19,8 @@ pub struct Case {
     /// Keys of entry points that cannot run the case, each with the reason.
     #[serde(default)]
     pub except: BTreeMap<String, String>,
-    /// Environment variables of the server by name; a variable that is not named is not set.
+    /// Environment variables of the server by name; a variable that is not named is not set, except for
+    /// `REGISTRAR_EXACT_CONFLUENT`, which is true.
     #[serde(default)]
     pub settings: Environment,
     /// The steps, in order.

@@ -47,10 +47,16 @@ fn issuer() -> Result<&'static Issuer> {
     ISSUER.as_ref().ok_or_else(|| "no key pair could be made".to_owned())
 }
 
-/// Replaces `@issuer`.
-pub(crate) fn with_issuer(environment: &Environment) -> Result<Environment> {
+/// The setting with which a server behaves as the reference does, where its default is safer.
+pub(crate) fn exact() -> Environment {
+    Environment::from([("REGISTRAR_EXACT_CONFLUENT".to_owned(), "true".to_owned())])
+}
+
+/// Returns the settings for a case: [`exact`], unless the case says otherwise, and its own with `@issuer` replaced.
+pub(crate) fn settings_of_case(environment: &Environment) -> Result<Environment> {
     let setting = &issuer()?.setting;
-    Ok(environment.iter().map(|(name, value)| (name.clone(), value.replace("@issuer", setting))).collect())
+    let own = environment.iter().map(|(name, value)| (name.clone(), value.replace("@issuer", setting)));
+    Ok(exact().into_iter().chain(own).collect())
 }
 
 /// Adds the settings of a closed registry that trusts the runner.

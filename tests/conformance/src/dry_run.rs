@@ -2,7 +2,7 @@
 
 use crate::Result;
 use crate::case::Case;
-use crate::credentials::{AnsweredKeys, with_issuer};
+use crate::credentials::{AnsweredKeys, settings_of_case};
 use crate::documented::operation_id;
 use crate::entry::{EntryPoint, Service};
 use crate::exchange::{Reply, Request};
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 /// Runs a case. Returns how many registrations were compared with their dry runs.
 pub(crate) fn run(case: &Case) -> Result<usize> {
-    let mut session = Service.open(&with_issuer(&case.settings)?)?;
+    let mut session = Service.open(&settings_of_case(&case.settings)?)?;
     let (mut keys, mut compared) = (AnsweredKeys::default(), 0);
     for (at, step) in case.steps.iter().enumerate() {
         let request = Request::of(step, &format!("{}/{}", case.id, at + 1))?;

@@ -1,7 +1,7 @@
 //! Requests that a function must refuse.
 
 use crate::Result;
-use crate::case::{Case, Environment};
+use crate::case::Case;
 use crate::entry::{EntryPoint, EventSource, HttpApi, Lambda, ReadFunction, Session, is_read};
 use crate::exchange::{Reply, Request};
 use crate::invariants;
@@ -37,7 +37,7 @@ fn refuse(
     requests: impl Iterator<Item = Request>,
     is_refusal: impl Fn(&Reply) -> bool,
 ) -> Result<usize> {
-    let mut session = entry.open(&Environment::new())?;
+    let mut session = entry.open(&crate::credentials::exact())?;
     let mut sent = 0;
     for request in requests {
         let reply = session.send(&request)?;

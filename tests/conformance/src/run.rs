@@ -2,7 +2,7 @@
 
 use crate::audit::{Event, Witness};
 use crate::case::Case;
-use crate::credentials::{AnsweredKeys, with_issuer};
+use crate::credentials::{AnsweredKeys, settings_of_case};
 use crate::entry::EntryPoint;
 use crate::exchange::{Reply, Request};
 use crate::record::Record;
@@ -22,7 +22,7 @@ pub(crate) struct CaseRun {
 
 /// Runs a case on an empty registry.
 pub(crate) fn run(case: &Case, entry: &dyn EntryPoint, record: Option<&Record>) -> Result<CaseRun> {
-    let mut session = entry.open(&with_issuer(&case.settings)?)?;
+    let mut session = entry.open(&settings_of_case(&case.settings)?)?;
     let (mut lines, mut keys, mut witness) = (Vec::new(), AnsweredKeys::default(), Witness::new(&*session));
     for (at, step) in case.steps.iter().enumerate() {
         let tag = format!("{}/{}", case.id, at + 1);

@@ -23,7 +23,7 @@ pub(super) fn open(entry: &dyn EntryPoint, columns: &[Column]) -> Result<(Box<dy
     let prefix = entry.principal_prefix();
     let mut environment = match &prefix {
         Some(prefix) => grants(prefix, columns),
-        None => closed(&Environment::new())?,
+        None => closed(&crate::credentials::exact())?,
     };
     environment.insert("REGISTRAR_CODECS".to_owned(), "true".to_owned());
     environment.insert("REGISTRAR_LOCAL_KMS_SECRET".to_owned(), "only for tests".to_owned());
@@ -44,5 +44,5 @@ fn grants(prefix: &str, columns: &[Column]) -> Environment {
     for Column { name, roles } in columns.iter().filter(|column| column.roles.is_some()) {
         grants[format!("{prefix}{name}")] = json!(roles);
     }
-    Environment::from([("REGISTRAR_GRANTS".to_owned(), grants.to_string())])
+    crate::credentials::exact().into_iter().chain([("REGISTRAR_GRANTS".to_owned(), grants.to_string())]).collect()
 }

@@ -2,8 +2,10 @@
 //!
 //! `transcripts/*.jsonl.gz` holds a sequence of calls a line: `{"seed", "steps": [[method, path, body, status, answer]]}`. Each
 //! sequence starts on an empty registry, and every answer must be that of the reference, as [`difference`] compares them.
-//! `transcripts/exceptions.tsv` names the calls whose answers differ on purpose.
+//! `transcripts/exceptions.tsv` names the calls whose answers differ on purpose. The server runs with
+//! `REGISTRAR_EXACT_CONFLUENT`; `defaults.rs` compares that server with one that has the default settings.
 
+mod defaults;
 mod difference;
 mod exceptions;
 mod sequence;
@@ -84,7 +86,7 @@ impl Transcripts {
     }
 
     fn replay_one(&self, sequence: &Sequence, entry: &dyn EntryPoint, count: &mut Count) -> Result<()> {
-        let mut session = entry.open(&crate::Environment::default())?;
+        let mut session = entry.open(&crate::credentials::exact())?;
         count.calls = sequence.calls.len();
         for (at, call) in sequence.calls.iter().enumerate() {
             let name = format!("{}/{}", sequence.seed, at + 1);

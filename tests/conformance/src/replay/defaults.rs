@@ -1,0 +1,109 @@
+//! Replays the transcripts on a server with default settings beside one with `REGISTRAR_EXACT_CONFLUENT`. The two must
+//! respond alike until the default has kept something that the reference gives up.
+
+use super::sequence::{Call, Sequence};
+use super::{Transcripts, difference, request};
+use crate::credentials::exact;
+use crate::entry::{EntryPoint, Session};
+use crate::{Environment, Request, Result};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+const ALL_VERSIONS: &str = "/schemas?deleted=true&subjectPrefix=:*:";
+
+/// A way in which the default settings may differ from the reference.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Departure {
+    /// A change that provably misreads values is incompatible.
+    Misreading,
+    /// A configuration has got inherited members.
+    InheritedConfig,
+    /// A switch to IMPORT, or an import, has left soft-deleted versions in place.
+    SoftDeletedKept,
+}
+
+impl Transcripts {
+    /// Replays every sequence with default settings, and counts the sequences by the departure at which they end. Fails
+    /// for any other difference.
+    pub fn replay_with_defaults(&self, entry: &dyn EntryPoint) -> Result<BTreeMap<Option<Departure>, usize>> {
+        let mut counts = BTreeMap::new();
+        for sequence in &self.sequences {
+            *counts.entry(first_departure(sequence, entry)?).or_default() += 1;
+        }
+        Ok(counts)
+    }
+}
+
+fn first_departure(sequence: &Sequence, entry: &dyn EntryPoint) -> Result<Option<Departure>> {
+    let mut reference = entry.open(&exact())?;
+    let mut default = entry.open(&Environment::new())?;
+
+    for (at, call) in sequence.calls.iter().enumerate() {
+        let expected = reference.send(&request(call))?;
+        let got = default.send(&request(call))?;
+        if got.text().contains("VALUES_MISREAD") {
+            return Ok(Some(Departure::Misreading));
+        }
+        if got.text().contains("to replace it, delete it permanently first") {
+            return Ok(Some(Departure::SoftDeletedKept));
+        }
+        if got.status == 200
+            && let Some(departure) = departure_by(call, expected.status, &mut *reference, &mut *default)?
+        {
+            return Ok(Some(departure));
+        }
+
+        // `exceptions.tsv` lets some responses of both servers differ from the recorded one.
+        if got.status != expected.status || difference(call, &got).is_some() != difference(call, &expected).is_some() {
+            return Err(format!(
+                "{}/{} {} {}\n    exact   {}\n    default {}",
+                sequence.seed,
+                at + 1,
+                call.method,
+                call.path,
+                expected.text(),
+                got.text()
+            ));
+        }
+    }
+    Ok(None)
+}
+
+/// Compares what the two servers have stored after `call`, if that has set a configuration or a mode.
+fn departure_by(
+    call: &Call,
+    reference_status: u16,
+    reference: &mut dyn Session,
+    default: &mut dyn Session,
+) -> Result<Option<Departure>> {
+    if call.method != "PUT" {
+        return Ok(None);
+    }
+    let path = call.path.split('?').next().unwrap_or_default();
+    let body = call.body.as_ref().map_or_else(|| "null".to_owned(), ToString::to_string);
+    let sent: Value = serde_json::from_str(&body).map_err(|error| error.to_string())?;
+
+    if path.contains("/config") {
+        let stored = format!("{path}?stored=true");
+        let [without, with] = [read(reference, &stored)?, read(default, &stored)?];
+        let keeps = |(name, value): (&String, &Value)| {
+            with[name] == *value || (name == "compatibilityLevel" && sent["compatibility"].is_null())
+        };
+        let only_gains = without.as_object().into_iter().flatten().all(keeps);
+        return Ok((with != without && only_gains).then_some(Departure::InheritedConfig));
+    }
+
+    if sent["mode"].as_str().is_some_and(|mode| mode.eq_ignore_ascii_case("IMPORT")) {
+        let count =
+            |session: &mut dyn Session| Ok::<_, String>(read(session, ALL_VERSIONS)?.as_array().map_or(0, Vec::len));
+        // The reference refuses to purge a version that another one refers to.
+        let has_refused_purge = reference_status == 422 && call.answer["error_code"] == 42206;
+        return Ok((has_refused_purge || count(default)? > count(reference)?).then_some(Departure::SoftDeletedKept));
+    }
+    Ok(None)
+}
+
+fn read(session: &mut dyn Session, target: &str) -> Result<Value> {
+    let request = Request { method: "GET".to_owned(), target: target.to_owned(), headers: Vec::new(), body: None };
+    serde_json::from_str(&session.send(&request)?.text()).map_err(|error| format!("{target}: {error}"))
+}
