@@ -102,7 +102,7 @@ Parameters:
   StreamArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/[\w.-]+/stream/[\w.:-]+)?',
     Description: "With Changes=true, the stream of an ExistingTable. It may have any view type." }
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
-    Description: "Name of the table to use. If empty, the stack creates an empty table, whose ids start from 1. After deleting a stack, name the table that it has left." }
+    Description: "Name of the table to use. If empty, the stack creates an empty table. After deleting a stack, name the table that it has left." }
   ReplicaRegion: { Type: String, Default: "", AllowedPattern: "([a-z]+(-[a-z]+)+-[0-9]+)?",
     Description: "A second region for the stack's own table. Empty for none." }
   MaxReadUnits: { Type: String, Default: "none", AllowedPattern: "none|[1-9][0-9]*",
@@ -1199,7 +1199,7 @@ Outputs:
     Description: Then run this, with the key in REGISTRAR_API_KEY. It checks the deployment
     Value: !Join ["", ["registrar doctor ", *url, " --write"]]
   RedeployCommand:
-    Description: Keep this. If you delete the stack, deploy it again with this command and your other parameters, or ids restart from 1
+    Description: Keep this. If you delete the stack, deploy it again with this command and your other parameters, or its schemas are not found
     Value: !Join
       - ""
       - - !Sub "sam deploy --stack-name ${AWS::StackName} --region ${AWS::Region} --parameter-overrides ExistingTable="
