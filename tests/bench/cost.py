@@ -22,7 +22,8 @@ PLATFORM_LINES = ["START RequestId: {id} Version: 1\n", "END RequestId: {id}\n",
 LOG_BYTES = sum(len(line.format(id="0" * 36)) + 26 for line in PLATFORM_LINES)
 # Dollars for a million fetches by id behind a function URL: with the answer kept, and with a bound on staleness.
 TARGETS = 0.45, 0.25
-CLIENT_ROWS = ["read a schema by id", "read a schema by id and subject", "read a schema by guid", "read the latest version",
+AS_TEAM = "read a schema by id with a team's key"
+CLIENT_ROWS = ["read a schema by id", AS_TEAM, "read a schema by id and subject", "read a schema by guid", "read the latest version",
                "register again", "look a schema up", "check against all versions"]
 HOURS, DAYS, STARTS_A_DAY, COLD_MS = 730, 730 / 24, 1_000 * 3, 100
 # The layout, the policy, and an eventually consistent page of 200 keys of 300 bytes.
@@ -32,10 +33,10 @@ A_DAY = {"register again": STARTS_A_DAY * 5, "read a schema by id and subject": 
 FRONTS = ["function URL", "load balancer", "REST API"]
 # Besides the first row of each operation, and those of the example.
 VARIANTS = {"register a content known elsewhere", "register with a reference", "register in chunks", "read chunks by id",
-            "import the first version", "delete a version permanently", "delete a subject permanently"}
+            "import the first version", "delete a version permanently", "delete a subject permanently", AS_TEAM}
 # The page has only these operations. The others are printed.
 ON_THE_PAGE = {"register the first version", "register the next version", "register again", "register in chunks", "delete a version",
-               "check against all versions", "read the latest version", "list subjects", "read a schema by id", "search"}
+               "check against all versions", "read the latest version", "list subjects", "read a schema by id", AS_TEAM, "search"}
 
 
 def per_million(row, log_bytes=LOG_BYTES):

@@ -101,4 +101,4 @@ def test_a_subjects_own_configuration_still_takes_normalize_from_the_default_con
     ])
 
     config = json.loads(output)
-    assert (config["normalize"], config["compatibilityLevel"]) == (True, "BACKWARD")
+    assert (config["normalize"], config["compatibilityLevel"]) == (True, "FULL")

@@ -2,9 +2,8 @@
 //! left behind.
 //!
 //! `CloudFormation` names a table `STACK-GlobalTable-RANDOM`, and keeps it when the stack is deleted. A new stack gets
-//! a new table, which assigns ids from 1 again, so consumers would read old records with the wrong schemas. The old API
-//! keys do not work there, so `keys create --table` is the command that its operator runs before any client can
-//! register.
+//! a new table, which has none of the old ids, so consumers could not read old records. The old API keys do not work
+//! there, so `keys create --table` is the command that its operator runs before any client can register.
 
 use super::direct::DirectTransport;
 use crate::failure::Failure;
@@ -50,8 +49,8 @@ pub(crate) async fn warn_if_table_is_empty(place: &DataLocation, client: &Regist
             Ok(false) => {}
             Ok(true) => {
                 note(&format!(
-                    "warning: an earlier stack {stack} has left table {table}, which has schemas; the new table would \
-                     give their ids to other schemas"
+                    "warning: an earlier stack {stack} has left table {table}, which has schemas; the new table does \
+                     not know their ids"
                 ));
                 let region = region.as_ref().map(|region| format!(" --region {region}")).unwrap_or_default();
                 note(&format!(

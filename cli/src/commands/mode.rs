@@ -10,7 +10,7 @@ use serde_json::json;
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar mode orders-value --set READONLY", "registrar mode orders-value --reset"]))]
 pub(crate) struct Mode {
-    /// Set the mode; IMPORT without --force permanently deletes soft-deleted versions
+    /// Set the mode
     #[arg(long, alias = "mode", value_name = "MODE", ignore_case = true, conflicts_with = "reset")]
     #[arg(value_parser = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT"])]
     set: Option<String>,

@@ -150,7 +150,7 @@ pub enum ErrorCode {
     /// | permanent delete of a version | live and soft-deleted versions, those of the same subject too |
     /// | soft delete of a subject | live versions of other subjects |
     /// | permanent delete of a subject | live and soft-deleted versions of other subjects |
-    /// | `PUT /mode` with IMPORT, without `force` | live and soft-deleted versions that refer to a soft-deleted version in scope |
+    /// | with `REGISTRAR_EXACT_CONFLUENT`, `PUT /mode` with IMPORT, without `force` | live and soft-deleted versions that refer to a soft-deleted version in scope |
     /// | a new STRONG association, or its delete with `cascadeLifecycle=true` | live and soft-deleted versions of other subjects that refer to its subject |
     ///
     /// `GET /subjects/{subject}/versions/{version}/referencedby` lists the schema ids of the live referrers, and with

@@ -63,6 +63,8 @@ pub(crate) enum LevelResult<'a> {
     Compatible,
     /// The level refuses the schema for these incompatibilities. The list is empty if only reserved fields refuse it.
     Incompatible(Vec<&'a Incompatibilities>),
+    /// The registry refuses the schema because it provably misreads values. The text says which.
+    Misread(&'a str),
     /// No incompatibility was found, but the comparison stopped before it had checked all relevant versions. The text
     /// says why.
     Undecided(&'a str),
@@ -83,6 +85,8 @@ pub(crate) struct Comparison {
     /// The schema changes that pass the compatibility check although they lose values of records, in both directions.
     /// `MOST_DESCRIBED` limits how many are kept.
     losses: Vec<Explanation>,
+    /// The sentence about the first misread value for which the registry refuses the schema.
+    misreading: Option<String>,
     /// Whether the search for data that the new schema loses against older versions has stopped at its work limit.
     pub(crate) is_drift_incomplete: bool,
     explainer: Explainer,
@@ -189,9 +193,10 @@ impl Comparison {
     pub(crate) fn verdict(&self, level: Level) -> LevelResult<'_> {
         let counts = |incompatibility: &&Incompatibilities| incompatibility.direction.is_checked_by(level);
         let counted: Vec<_> = self.incompatibilities.iter().filter(counts).collect();
-        match &self.stop_reason {
+        match (&self.misreading, &self.stop_reason) {
             _ if !counted.is_empty() || !self.reserved.is_empty() => LevelResult::Incompatible(counted),
-            Some(why) if level != Level::None => LevelResult::Undecided(why),
+            (Some(sentence), _) if level != Level::None => LevelResult::Misread(sentence),
+            (_, Some(why)) if level != Level::None => LevelResult::Undecided(why),
             _ => LevelResult::Compatible,
         }
     }
@@ -229,6 +234,8 @@ struct VersionComparer<'a> {
     budget: Budget,
     /// The search for values that the new schema loses against older versions.
     loss_review: ChangeReview<'a>,
+    /// The newest compared version that is not disabled. Only against it does the registry refuse misread values.
+    newest_live: Option<u32>,
     comparison: Comparison,
 }
 
@@ -241,7 +248,7 @@ impl<'a> VersionComparer<'a> {
         let budget = Budget::new(page.api.ui_request.settings().max_check_steps);
         let loss_review =
             ChangeReview::new(request.schema.parts(), Level::FullTransitive, policy, Checks::Drift, Budget::default());
-        Self { api: page.api, request, budget, loss_review, comparison }
+        Self { api: page.api, request, budget, loss_review, newest_live: None, comparison }
     }
 
     /// Goes through the earlier versions, the newest first, and records each as skipped or compared. It stops once no
@@ -274,6 +281,7 @@ impl<'a> VersionComparer<'a> {
             if let Role::Skipped(reason) = selector.select(availability, stored_metadata.as_ref()) {
                 self.comparison.skipped.push((version, reason));
             } else {
+                self.newest_live = self.newest_live.or((availability == Availability::Live).then_some(version));
                 let result = self.compare_with_version(&stored, &directions).await;
                 self.comparison.record_result(version, result)?;
             }
@@ -330,6 +338,11 @@ impl<'a> VersionComparer<'a> {
         let explainer = &mut self.comparison.explainer;
         let mut explained = explainer.explain(new, old, self.comparison.latest.as_ref(), direction, &differences);
         explainer.safety.regard(direction, &explained);
+
+        if self.newest_live == Some(old_number) && !self.api.ui_request.settings().exact_confluent {
+            let found = explained.losses.iter().find_map(|loss| loss.cause.misreading.clone());
+            self.comparison.misreading = self.comparison.misreading.take().or(found);
+        }
 
         // All breaks are counted, but only the first ones get an example and a description.
         let break_count = explained.breaks.len();

@@ -50,15 +50,26 @@ def test_an_import_revives_no_key(serve, registrar, tmp_path, keys):
     said(registrar("export", "--complete", "--bundle", "all.jsonl", env=env))
     rotated = end_two_keys(client(server, keys[0]))
 
-    assert "stays revoked" in said(registrar("import", "--complete", "--from-bundle", "all.jsonl", env=env), 3)
+    def imported():
+        result = registrar("import", "--complete", "--from-bundle", "all.jsonl", env=env)
+        assert result.returncode != 0
+        return result.stdout + result.stderr
+
+    assert "the target has another one" in imported()
     assert statuses(server, [*keys, rotated]) == [200, 401, 401, 200]
+
+    client(server, keys[0]).do("DELETE", f"/x/keys/{rotated.split('_')[1]}")
+    assert "stays revoked" in imported()
+    assert statuses(server, [*keys, rotated]) == [200, 401, 401, 401]
 
 
 def post_form(url, cookie, page, action, **fields):
     """Sends a form of `page`, and returns the session's next cookie with the response."""
     headers = {"Cookie": cookie, "Origin": url, "Content-Type": "application/x-www-form-urlencoded"}
     token = re.search(r'name="token" value="([^"]+)"', Http(url).get(f"/ui/{page}", headers=headers).body.decode())[1]
-    response = Http(url).send("POST", f"/ui/{action}", urlencode({"token": token, **fields}).encode(), headers)
+    connection = Http(url).connection
+    connection.request("POST", f"/ui/{action}", urlencode({"token": token, **fields}), headers)
+    response = connection.getresponse()
     return response.headers["set-cookie"].partition(";")[0], response
 
 

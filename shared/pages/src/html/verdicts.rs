@@ -30,6 +30,7 @@ pub(crate) fn row(
 ) -> [Markup; 3] {
     let (verdict, reasons) = match comparison.verdict(level) {
         LevelResult::Compatible => ("compatible", promise(page, subject, comparison, level)),
+        LevelResult::Misread(sentence) => ("incompatible", html! { samp { (cut::line(sentence)) } }),
         LevelResult::Undecided(reasons) => ("undecided", html! { samp { (cut::line(reasons)) } }),
         LevelResult::Incompatible(incompatibilities) => (
             "incompatible",

@@ -28,8 +28,8 @@ pub(crate) struct Conflict {
     pub(crate) advice: Option<String>,
     /// One sentence that explains the first cause of the incompatibility.
     pub(crate) cause: Option<String>,
-    /// The version that the schema conflicts with or, without a conflict, the newest one that was compared. It is kept
-    /// so that explanations and the search for data loss need not read it again.
+    /// The version that the schema conflicts with or, without a conflict, the newest one that was compared and is not
+    /// disabled. It is kept so that explanations and the search for data loss need not read it again.
     pub(crate) compared: Option<Box<ComparedVersion>>,
     /// The newest version that was compared, if the schema is compatible with it and conflicts with an older one.
     pub(crate) latest: Option<Box<ComparedVersion>>,

@@ -95,7 +95,7 @@ impl Registry {
             if !conflict.messages.is_empty() {
                 return Ok(Conflict { latest: progress.latest, ..conflict });
             }
-            progress.latest = progress.latest.or(conflict.compared);
+            progress.latest = progress.latest.or(conflict.compared.filter(|_| !row.state.is_disabled()));
             row.content = None;
         }
 

@@ -1,5 +1,5 @@
 //! Searches a compatible change for lost data, and turns the changes that provably misread values into an
-//! incompatibility (`docs/guides/data-loss.md`). Confluent's check accepts them.
+//! incompatibility (`docs/guides/evolve.md`). Confluent's check accepts them.
 //!
 //! The search uses the version that the compatibility check has read, so it makes no table call. It has a budget of its
 //! own, and refuses nothing if that runs out.

@@ -1,5 +1,5 @@
 //! Reports and logs the ways in which a new, compatible version can lose or misread data of the version before it
-//! (`docs/guides/data-loss.md`).
+//! (`docs/guides/evolve.md`).
 
 use crate::LossReport;
 use registrar_formats::review::ChangeFindings;

@@ -3,9 +3,9 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-use registrar_faults::{Caller, Measured, print, rows};
+use registrar_faults::{Caller, Measured, Row, print, rows};
 use registrar_harness::schemas::subject;
-use registrar_harness::{InMemory, TestTable, instant_runtime, service_api};
+use registrar_harness::{InMemory, TestTable, Usage, instant_runtime, service_api};
 use registrar_model::{ConfigUpdate, Level, Update};
 use registrar_registry::{CheckOptions, RegisterOptions, SchemaRequest};
 use serde_json::json;
@@ -13,15 +13,24 @@ use serde_json::json;
 #[tokio::main(flavor = "current_thread")]
 async fn main() {
     for row in rows().unwrap().iter().filter(|row| row.is_measured()) {
-        let Measured { usage, bytes, .. } = Box::pin(row.measure(TestTable::DynamoDb, Caller::Known.options())).await;
-        let warm = if usage.write_units == 0.0 { Box::pin(row.measure_warm()).await } else { usage.clone() };
-        let line = json!({
-            "name": row.name, "operations": row.operations, "rounds": usage.rounds, "reads": usage.read_units,
-            "writes": usage.write_units, "bytes": bytes, "warm": {"rounds": warm.rounds, "reads": warm.read_units},
-        });
-        print(&line.to_string());
+        let cold = Box::pin(row.measure(TestTable::DynamoDb, Caller::Known.options())).await;
+        let warm = if cold.usage.write_units == 0.0 { Box::pin(row.measure_warm()).await } else { cold.usage.clone() };
+        print_row(&row.name, row, &cold, &warm);
+
+        if row.name == "read a schema by id" {
+            let (cold, warm) = Box::pin(row.measure_as_team()).await;
+            print_row("read a schema by id with a team's key", row, &cold, &warm);
+        }
     }
     Box::pin(print_service_api()).await;
+}
+
+fn print_row(name: &str, row: &Row, Measured { usage, bytes, .. }: &Measured, warm: &Usage) {
+    let line = json!({
+        "name": name, "operations": row.operations, "rounds": usage.rounds, "reads": usage.read_units,
+        "writes": usage.write_units, "bytes": bytes, "warm": {"rounds": warm.rounds, "reads": warm.read_units},
+    });
+    print(&line.to_string());
 }
 
 /// Prints the cost of requests about a large Protobuf file with many imports and versions, without keys and audit.

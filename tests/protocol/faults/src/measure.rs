@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use registrar_harness::{Clock, TestTable, Usage, instant_runtime};
+use registrar_harness::{Clock, TestKey, TestTable, Usage, instant_runtime};
 use registrar_http::{HttpOptions, ResponseCacheOptions, service};
 use registrar_registry::{Registry, Settings};
 use registrar_store::table::{ObservedTable, Operation};
@@ -16,6 +16,11 @@ use crate::{Caller, Row};
 const SCHEMA_BYTES: usize = 1_000;
 /// A request reads random copies of key and epoch. After this many the cache of the embedded table has them all.
 const REQUESTS_FOR_ALL_COPIES: usize = 150;
+
+/// After this many repetitions a process has kept the answer, if it can.
+const REPEATS: usize = 4;
+/// The key of a team, which may read only the subject `s`.
+const TEAM: TestKey = TestKey::new(77, 77);
 
 /// The cost of one request.
 #[derive(Debug)]
@@ -41,18 +46,28 @@ impl Row {
     /// # Panics
     /// If the answer has another status.
     pub async fn measure(&self, kind: TestTable, options: HttpOptions) -> Measured {
-        self.measure_after(0, kind, options).await
+        self.measure_after(0, kind, options, None).await
     }
 
     /// The cost of a request that writes nothing, in a process that has kept its answer if it can.
     pub async fn measure_warm(&self) -> Usage {
-        let response_cache = ResponseCacheOptions { bytes: 48_000_000, ..ResponseCacheOptions::default() };
-        self.measure_after(4, TestTable::DynamoDb, HttpOptions { response_cache, ..Caller::Known.options() })
-            .await
-            .usage
+        self.measure_after(REPEATS, TestTable::DynamoDb, with_response_cache(), None).await.usage
     }
 
-    async fn measure_after(&self, repeats: usize, kind: TestTable, options: HttpOptions) -> Measured {
+    /// The cost of its request with a team's key, cold and warm.
+    pub async fn measure_as_team(&self) -> (Measured, Usage) {
+        let cold = Box::pin(self.measure_after(0, TestTable::DynamoDb, Caller::Known.options(), Some(TEAM))).await;
+        let warm = Box::pin(self.measure_after(REPEATS, TestTable::DynamoDb, with_response_cache(), Some(TEAM))).await;
+        (cold, warm.usage)
+    }
+
+    async fn measure_after(
+        &self,
+        repeats: usize,
+        kind: TestTable,
+        options: HttpOptions,
+        team: Option<TestKey>,
+    ) -> Measured {
         let clock = Clock::default();
         let at = kind.registry(if repeats == 0 { instant_runtime(1) } else { clock.runtime(1) }).await;
         let store = match kind {
@@ -75,6 +90,14 @@ impl Row {
             Caller::Known.meet(&service, &at).await;
         }
         let mut request = self.ask.request_of(SCHEMA_BYTES);
+        if let Some(key) = team {
+            at.registry.create_key(&key.item(&["viewer=s"])).await.unwrap();
+            request.headers_mut().insert("x-api-key", key.header().parse().unwrap());
+
+            let mut first = request.clone();
+            *first.uri_mut() = "/schemas/types".parse().unwrap();
+            assert_eq!(service.respond(first).await.status(), 200);
+        }
         // The guid in the row is that of a smaller schema.
         if let Some((rest, guid)) = request.uri().path().strip_prefix("/schemas/guids/").zip(last["guid"].as_str()) {
             *request.uri_mut() = format!("/schemas/guids/{guid}{}", &rest[guid.len()..]).parse().unwrap();
@@ -96,4 +119,9 @@ impl Row {
             bytes: sent + answer.body().len(),
         }
     }
+}
+
+fn with_response_cache() -> HttpOptions {
+    let response_cache = ResponseCacheOptions { bytes: 48_000_000, ..ResponseCacheOptions::default() };
+    HttpOptions { response_cache, ..Caller::Known.options() }
 }

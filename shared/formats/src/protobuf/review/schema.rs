@@ -1,6 +1,7 @@
 //! The methods of `ProtobufSchema` that find the causes of differences, and compare a client's schema with a file.
 
-use super::losses::{find_shared_numbers, has_renumbered_field};
+use super::losses::find_shared_numbers;
+use super::losses::messages::has_renumbered_field;
 use super::{causes, spelling};
 use crate::direction::Direction;
 use crate::protobuf::built_in;

@@ -110,7 +110,7 @@ async fn no_detour_shows_a_hidden_schema(table: TestTable) {
         ("GET /subjects/mine-alias/versions/1", NONE, 403, "SALARY"),
         ("DELETE /subjects/mine-alias", NONE, 403, "SALARY"),
         ("PUT /config/mine4", &json!({"alias": "secret"}), 403, "SALARY"),
-        ("GET /schemas/ids/1", NONE, 200, "secret"),
+        ("GET /schemas/ids/1", NONE, 404, "secret"),
         ("GET /schemas/ids/1?subject=mine2", NONE, 404, "other"),
         ("POST /associations", &topic("t", "mine"), 403, "secret"),
     ] {
@@ -120,7 +120,8 @@ async fn no_detour_shows_a_hidden_schema(table: TestTable) {
 }
 
 async fn a_change_of_a_scope_does_not_reach_a_forbidden_subject(table: TestTable) {
-    let closed = Closed::new(table).await;
+    // Only with this setting does the switch to IMPORT delete anything.
+    let closed = Closed::new(table).await.beside(&[("EXACT_CONFLUENT", "true")]);
     closed.done("PUT /x/policy", &json!({"cedar": ONLY_MINE})).await;
     closed.register("secret", &record("Secret", "int")).await;
     closed.done("DELETE /subjects/secret", NONE).await;

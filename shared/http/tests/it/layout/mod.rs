@@ -11,6 +11,7 @@ use bytes::Bytes;
 use http::{Request, Response};
 use registrar_harness::InMemory;
 use registrar_http::{HttpOptions, service};
+use registrar_registry::Settings;
 use serde_json::Value;
 
 /// `line` is a method and a path.
@@ -18,6 +19,8 @@ async fn ask(at: &InMemory, line: &str, body: &Value) -> Response<Value> {
     let (method, path) = line.split_once(' ').unwrap();
     let body = if body.is_null() { Bytes::new() } else { body.to_string().into() };
     let request = Request::builder().method(method).uri(path).header("content-type", "application/json").body(body);
-    let answer = Box::pin(service(at.registry.clone(), HttpOptions::default()).respond(request.unwrap())).await;
+    // The recorded answers are from a release that behaved like Confluent's registry.
+    let registry = at.registry_with(Settings { exact_confluent: true, ..Settings::default() });
+    let answer = Box::pin(service(registry, HttpOptions::default()).respond(request.unwrap())).await;
     answer.map(|body| serde_json::from_slice(&body).unwrap_or_default())
 }

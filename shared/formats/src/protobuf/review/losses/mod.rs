@@ -3,11 +3,10 @@
 //! and an imported type only if a record can contain it.
 
 mod enums;
-mod messages;
+pub(super) mod messages;
 mod shared_numbers;
 mod types;
 
-pub(super) use messages::has_renumbered_field;
 pub(super) use shared_numbers::find_shared_numbers;
 
 use crate::direction::Direction;
