@@ -80,7 +80,8 @@ def main() -> None:
         table = FailingTable(f"http://127.0.0.1:{int(moto.stdout.readline())}")
         cleanup.enter_context(table.proxy)
         flags = ["--listen", "127.0.0.1:0", "--table", "outage", "--endpoint", table.proxy.url, "--create-table"]
-        url = cleanup.enter_context(Serve(*flags, env=MADE_UP_AWS)).url
+        # The clients count ids from 1.
+        url = cleanup.enter_context(Serve(*flags, env=MADE_UP_AWS | {"REGISTRAR_EXACT_CONFLUENT": "true"})).url
         for size in range(1, SCHEMAS + 1):
             made = Http(url).post(f"/subjects/s{size}/versions", {"schema": json.dumps({"type": "fixed", "name": "F", "size": size})})
             assert Http(url).get(f"/schemas/ids/{made.json['id']}").status == 200

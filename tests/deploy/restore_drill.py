@@ -41,14 +41,14 @@ def drill(checks, endpoint):
     dynamodb.create_table(TableName="source", **{key: table[key] for key in ("BillingMode", "AttributeDefinitions", "KeySchema")})
     with serve(endpoint, ExistingTable="source") as server:
         client = Http(server.url)
-        register(client, "orders", 1)
+        first = register(client, "orders", 1)
         before = client.get("/subjects/orders/versions/1").json
         printed = script("table", "source", "restored", "--time", "2026-12-01T09:30:00Z").stdout
         checks.equal(len(cache_epochs(dynamodb, "restored") - cache_epochs(dynamodb, "source")), 16, "no cache epoch repeats")
         lost = [register(client, ":.other:s%d" % size, size) for size in (2, 3, 4)]
         client.delete("/subjects/orders")
         client.delete("/subjects/orders?permanent=true")
-        checks.equal(client.get("/schemas/ids/1?subject=orders").status, 404, "the accident removes a schema")
+        checks.equal(client.get("/schemas/ids/%d?subject=orders" % first).status, 404, "the accident removes a schema")
     printed += "IdRange=%d-2147483647" % (max(lost) + 1)
     with serve(endpoint, **dict(line.split("=") for line in printed.split())) as server:
         client = Http(server.url)

@@ -79,12 +79,14 @@ def a_fetch_by_id_logs_nothing_unless_metrics_or_the_request_log_are_on(variant,
     for given in [{}, {"Metrics": "basic"}, {"RequestLog": "true"}]:
         with deployed(variant, cloud, **given) as registry:
             headers = bearer(registry.admin_key)
-            same((register(registry, "s", headers), get(registry, "/schemas/ids/1", headers).status), (200, 200))
+            same(register(registry, "s", headers), 200)
+            by_id = "/schemas/ids/%d" % get(registry, "/subjects/s/versions/1", headers).json["id"]
+            same(get(registry, by_id, headers).status, 200)
             # The epoch settles, so that the next answer is kept.
             time.sleep(2.1)
-            get(registry, "/schemas/ids/1", headers)
+            get(registry, by_id, headers)
             before = len(registry.logged())
-            same({get(registry, "/schemas/ids/1", headers).status for _ in range(10)}, {200})
+            same({get(registry, by_id, headers).status for _ in range(10)}, {200})
             logged = (len(registry.logged()) - before) // 10
             print("a fetch by id logs %d bytes with %s" % (logged, given))
             same(logged > 0, bool(given))

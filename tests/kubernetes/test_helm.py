@@ -284,19 +284,20 @@ def test_the_guide_moves_ids_and_keys_from_a_volume_to_a_table_and_back(tmp_path
 
     with Pod(volume, tmp_path, USERS) as pod:
         key = follow_the_notes(tmp_path, PLAIN, pod.address)
-        assert register(pod, '"int"') == [1, 1]
+        first = register(pod, '"int"')
+        second, third = ([max(first) + 100_000 + more] * 2 for more in (0, 1))
         run_script(tmp_path, create, aws)
         run_beside_the_table(pod, copy)
 
     with Pod(table, tmp_path, USERS) as pod:
-        assert register(pod, '"int"') == [1, 1]
-        assert register(pod, '"long"') == [100000, 100000]
+        assert register(pod, '"int"') == first
+        assert register(pod, '"long"') == second
 
     with Pod(volume, tmp_path, USERS) as pod:
         assert register(pod, '"double"') == [42205, 42205]
         run_beside_the_table(pod, copy_back)
-        assert register(pod, '"long"') == [100000, 100000]
-        assert register(pod, '"double"') == [100001, 100001]
+        assert register(pod, '"long"') == second
+        assert register(pod, '"double"') == third
 
 
 @pytest.mark.parametrize(("values", "reason"), [

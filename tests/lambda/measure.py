@@ -99,7 +99,8 @@ def measure(programs):
     figures = collections.defaultdict(lambda: collections.defaultdict(list))
     with Engine() as plain, Engine(tls=tls) as secure:
         create_table(plain, "measured")
-        with Serve(*plain.arguments("measured"), env=CREDENTIALS) as server:
+        # The calls need the id 1.
+        with Serve(*plain.arguments("measured"), env=CREDENTIALS | {"REGISTRAR_EXACT_CONFLUENT": "true"}) as server:
             Http(server.url).post("/subjects/s/versions", record("R"))
             Http(server.url).post("/subjects/wide/versions", record("W", 3_000))
         key, bundle = new_key(plain), {"AWS_CA_BUNDLE": own}

@@ -69,6 +69,7 @@ def each_series_of_the_template_is_written():
             fail_once(engine, "Query", THROTTLED)
             function.invoke("GET", "/subjects")
             function.invoke("GET", "/x/keys")
+            by_id = "/schemas/ids/%d" % function.invoke(*TRAFFIC[0][:3])[1]["id"]
             function.seconds = 2
             function.invoke(*REGISTER)
         with measured(READ, engine, "TableName", basic | {"REGISTRAR_ACCESS": "keys"}, found) as function:
@@ -76,9 +77,9 @@ def each_series_of_the_template_is_written():
         calls = len(engine.calls) - 1
         in_outage, healthy = {}, engine.around
         with measured(READ, engine, "TableName", basic, in_outage) as function:
-            known = function.invoke("GET", "/schemas/ids/1")
+            known = function.invoke("GET", by_id)
             engine.around = lambda *_: THROTTLED
-            checks.equal([function.invoke("GET", "/schemas/ids/1"), function.invoke("GET", "/subjects")[0]], [known, 503], "an outage")
+            checks.equal([function.invoke("GET", by_id), function.invoke("GET", "/subjects")[0]], [known, 503], "an outage")
         engine.around, found = healthy, in_outage | found
         checks.equal(found["registrar", "registrar_stale_responses_total", "table", "TableName"], [1], "a stale response is counted")
         with Watched(*engine.arguments("served"), env=CREDENTIALS) as server:

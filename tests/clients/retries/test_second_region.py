@@ -28,7 +28,8 @@ MOVE_ON, STAY = ["Java 7.9.5", "confluent-kafka", "confluent-kafka-go"], ["Java 
 def regions(dynamodb, serve, stub):
     """Two fronts that record requests: of a registrar with a dead table and an empty cache, and of a healthy replica."""
     flags = ["--table", f"regions-{uuid.uuid4().hex}", "--endpoint"]
-    writer = serve(*flags, dynamodb, "--create-table")
+    # The clients' record has the id 1.
+    writer = serve(*flags, dynamodb, "--create-table", env={"REGISTRAR_EXACT_CONFLUENT": "true"})
     assert Http(writer.url).post("/subjects/orders-value/versions", {"schema": ORDER}).json["id"] == 1
     table = stub(lambda request: forward(dynamodb, request))
     first = serve(*flags, table.url)

@@ -52,7 +52,8 @@ def a_long_answer_is_read_once():
     calls, cold = {}, {**CREDENTIALS, "REGISTRAR_RESPONSE_CACHE_BYTES": "0"}
     for length in (30_000, 100_000):
         with Engine() as engine, Serve(*engine.arguments("once-%d" % length), env=cold) as server:
-            with Serve(*engine.arguments("once-%d" % length), env=CREDENTIALS) as writer:
+            # The paths need the id 1.
+            with Serve(*engine.arguments("once-%d" % length), env={**CREDENTIALS, "REGISTRAR_EXACT_CONFLUENT": "true"}) as writer:
                 Http(writer.url).post("/subjects/s/versions", schema("x" * length))
             for path in paths:
                 for clients in (1, 32):
