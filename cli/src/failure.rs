@@ -4,6 +4,6 @@
 pub(crate) use registrar_client::{Exit, Failure};
 
 pub(crate) const EXIT_HELP: &str = "Exit status:
-  0 success; 1 another failure, such as a content rule that refuses `register`; 2 bad arguments or settings;
-  3 a finding of a check; 4 not found; 5 credentials or permission refused; 6 the registry is unreachable or fails;
+  0 success; 1 another failure; 2 bad arguments or settings;
+  3 a refused schema or another finding; 4 not found; 5 credentials or permission refused; 6 the registry is unreachable or fails;
   7 the server is another product or has the feature turned off, or `backup` was given a URL";

@@ -3,19 +3,26 @@
 use super::import::Import;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::flags::WorkerFlags;
+use crate::flags::{AcceptFlag, WorkerFlags};
 use crate::help::online;
 use crate::output::{listed, note};
 use crate::review::hints;
+use crate::review::writing::passed_lines;
 use crate::subjects::{encryption, reach};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_client::{RegistryClient, Reporter};
+use registrar_api::RegisterSchemaResponse;
+use registrar_client::{Call, RegistryClient, Reporter};
 use registrar_explain::REGISTRY_FLAGS;
+use registrar_explain::judge::Effort;
 use registrar_model::{ContextName, Subject};
-use registrar_schema_files::review::{AddedVersions, SuccessiveVersions};
-use registrar_transfer::{FolderApply, PlannedSubject, SchemaFolder};
+use registrar_schema_files::Project;
+use registrar_schema_files::review::{
+    AddedVersions, Outcome, Review, SchemaReport, SchemaResult, SuccessiveVersions, force_if_refused,
+};
+use registrar_transfer::{Finding, FolderApply, PlannedSubject, PlannedVersion, SchemaFolder, Verdict};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -33,14 +40,16 @@ pub(crate) struct Apply {
     #[arg(long, alias = "subject", value_name = "GLOB", conflicts_with = "keep_ids")]
     only: Vec<String>,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     workers: WorkerFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Apply {
-    /// Runs `registrar apply`. It prints the versions and settings of the folder that the registry lacks, and warns of
-    /// new versions that lose data. It then writes them, unless this is a dry run or any of them is refused. With
+    /// Runs `registrar apply`. It prints the versions and settings of the folder that the registry lacks, and judges
+    /// each new version. It then writes them, unless this is a dry run or any of them is refused. With
     /// `--keep-ids`, it runs an import of the folder instead.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         if self.keep_ids {
@@ -51,38 +60,28 @@ impl Apply {
         let api = self.workers.open(&self.server.destination()?).await?;
         let application = FolderApply::new(&api, &folder, Terminal::Normal.given_flags(&REGISTRY_FLAGS));
 
-        let plan = application.plan().await?;
-        let refused_count = FolderApply::refusals(&plan);
+        let mut plan = application.plan().await?;
         let reverted_subjects = application.older().await?;
+        let reviews = Box::pin(self.judge(&application, &mut plan)).await?;
+
+        let refused_count = FolderApply::refusals(&plan);
         let summary =
             listed(&reverted_subjects, &format!("changes: {}, refused: {refused_count}", plan.len() - refused_count));
-        let json = json!({ "plan": plan, "refused": refused_count, "older": reverted_subjects });
-        self.server.output.print(&json, &listed(&plan, &summary))?;
-
-        let nothing_written = || Exit::Finding.because("nothing is written");
-        if !FolderApply::can_review(&plan) {
-            return Err(nothing_written());
+        let mut json = json!({ "plan": plan, "refused": refused_count, "older": reverted_subjects });
+        let refusals: Vec<_> = reviews.iter().flat_map(SubjectReview::refusals).collect();
+        if !refusals.is_empty() {
+            json["explanations"] = json!(refusals);
         }
+        self.server.output.print(&json, &listed(&plan, &summary))?;
 
         if let Some(url_context) = api.client().url_context() {
             note_scope_outside_url_context(&application.scopes(), &url_context);
         }
-        let mut reviews = Box::pin(application.review(async |client, subject| {
-            let question = format!("whether {} loses data", subject.name);
-            hints::or_noted(&question, review_subject(client, subject).await)
-        }))
-        .await?;
-        reviews.sort_by(|left, right| left.subject.cmp(&right.subject));
-        for line in reviews.iter().flat_map(|review| &review.warnings) {
-            note(line);
-        }
-        for review in &reviews {
-            review.versions.report_unapplied_rules(&Terminal::Normal);
+        reviews.iter().for_each(SubjectReview::note_findings);
+        if refused_count > 0 {
+            return Err(Exit::Finding.because("nothing is written"));
         }
 
-        if refused_count > 0 {
-            return Err(nothing_written());
-        }
         let config_changes = application.take_config_changes();
         if self.dry_run {
             Box::pin(encryption::report_applied(api.client(), &config_changes)).await;
@@ -91,7 +90,12 @@ impl Apply {
         }
 
         // Versions that are written before a failure stay, so report their encryption before returning the error.
-        let write_result = application.write(&plan).await;
+        let write_result = application
+            .write(&plan, async |subject, number, body| {
+                let review = reviews.iter().find(|review| review.subject == subject);
+                review.ok_or("the subject has not been judged")?.registration(api.client(), number, body).await
+            })
+            .await;
         for review in &reviews {
             review.report_stored_encryption(&application.registered(&review.subject));
         }
@@ -103,18 +107,96 @@ impl Apply {
         }
         Ok(())
     }
+
+    /// Judges the new versions of each subject, and records the verdicts in `plan`. A plan that refuses anything but
+    /// incompatible versions is not judged.
+    async fn judge(&self, application: &FolderApply<'_>, plan: &mut [Finding]) -> Result<Vec<SubjectReview>, Failure> {
+        if !FolderApply::can_review(plan) {
+            return Ok(Vec::new());
+        }
+        let project = Project::find(None, &self.folder, None)?;
+        let review =
+            Review { approvals: self.accept.approvals(), effort: Effort::Problems, ..Review::new(&Terminal::Normal) };
+
+        let judge = async |client: &RegistryClient, subject: PlannedSubject<'_>| {
+            SubjectReview::of(client, subject, &project, &review).await
+        };
+        let mut reviews = application.review(judge).await?;
+        reviews.sort_by(|left, right| left.subject.cmp(&right.subject));
+
+        let verdicts = reviews.iter().flat_map(|review| {
+            review.outcomes.iter().map(|(number, outcome)| ((review.subject.clone(), *number), verdict_of(outcome)))
+        });
+        FolderApply::record_verdicts(plan, &verdicts.collect());
+        Ok(reviews)
+    }
 }
 
-/// The versions that `apply` will add to one subject, with the warnings about them.
-#[derive(Default)]
+fn verdict_of(outcome: &Outcome) -> Verdict {
+    match (outcome.cleared, outcome.obstacle) {
+        (Some(_), _) if outcome.report.verdict == SchemaResult::Accepted => Verdict::Approved,
+        (Some(_), _) => Verdict::Passes,
+        (None, None) => Verdict::Refused,
+        (None, Some(_)) => Verdict::Incompatible,
+    }
+}
+
+/// The versions that `apply` will add to one subject, with the judgment of each.
 struct SubjectReview {
     subject: String,
-    /// One warning line for each risk in the new versions, such as a change that makes consumers lose field values.
-    warnings: Vec<String>,
+    /// The outcome of each version, by its number in the folder.
+    outcomes: BTreeMap<u32, Outcome>,
     versions: AddedVersions,
 }
 
 impl SubjectReview {
+    /// Judges each planned version of a subject against the versions before it.
+    async fn of(
+        client: &RegistryClient,
+        subject: PlannedSubject<'_>,
+        project: &Project,
+        review: &Review,
+    ) -> Result<Self, Failure> {
+        let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config, review).await;
+        let mut outcomes = BTreeMap::new();
+        for PlannedVersion { number, file, body, referenced } in subject.versions {
+            let outcome = versions.add(file.display().to_string(), &body, referenced, project.settings_at(&file)?);
+            outcomes.insert(number, Box::pin(outcome).await?);
+        }
+        Ok(Self { subject: subject.name, outcomes, versions: versions.finish() })
+    }
+
+    fn refusals(&self) -> impl Iterator<Item = &SchemaReport> {
+        self.outcomes.values().filter(|outcome| outcome.cleared.is_none()).map(|outcome| &outcome.report)
+    }
+
+    fn note_findings(&self) {
+        self.refusals().for_each(hints::note_report);
+        for (number, outcome) in self.outcomes.iter().filter(|(_, outcome)| outcome.cleared.is_some()) {
+            for line in passed_lines(&outcome.report) {
+                note(&format!("{} v{number}: {line}", self.subject));
+            }
+        }
+        self.versions.report_unapplied_rules(&Terminal::Normal);
+    }
+
+    /// Returns the request that registers the version with this number in the folder.
+    async fn registration(
+        &self,
+        client: &RegistryClient,
+        number: u32,
+        body: Value,
+    ) -> Result<Call<RegisterSchemaResponse<'static>>, Failure> {
+        let Some(Outcome { cleared: Some(cleared), report, .. }) = self.outcomes.get(&number) else {
+            return Err("the version has not been judged".into());
+        };
+        let mut cleared = *cleared;
+        if report.verdict == SchemaResult::Accepted {
+            cleared = force_if_refused(client, &self.subject, &body, cleared).await?;
+        }
+        Ok(cleared.registration(&self.subject, body))
+    }
+
     fn note_planned_encryption(&self) {
         let subject = &self.subject;
         if let Some(line) = hints::or_noted(&format!("what {subject} will encrypt"), self.versions.encryption_note()) {
@@ -132,21 +214,6 @@ impl SubjectReview {
             note(&format!("{subject}: {line}"));
         }
     }
-}
-
-/// Compares each planned version of a subject with the versions before it, and collects the warnings.
-async fn review_subject(client: &RegistryClient, subject: PlannedSubject<'_>) -> Result<SubjectReview, Failure> {
-    let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config).await?;
-    let mut lines = Vec::new();
-    for version in subject.versions {
-        let warnings = versions.add_request(&version.body, version.referenced).await?;
-        for line in hints::warning_lines(&warnings) {
-            lines.push(format!("{} v{}: {line}", subject.name, version.number));
-        }
-    }
-
-    let versions = versions.finish();
-    Ok(SubjectReview { subject: subject.name, warnings: lines, versions })
 }
 
 /// Prints a note if a subject or context of the folder is in a named context other than the one in the registry's URL.

@@ -1,25 +1,18 @@
-//! `registrar check`: checks the compatibility of schemas with a subject, or offline with files, folders or Git
+//! `registrar check`: judges schemas against a subject, or offline against files, folders or Git
 //! revisions.
 
 use crate::failure::{Exit, Failure};
-use crate::flags::level_parser;
+use crate::flags::{AcceptFlag, level_parser};
 use crate::help::online;
 use crate::output::note;
-use crate::review::hints::{affected_by, or_noted};
+use crate::review::checking;
 use crate::review::history::HistoryFlags;
 use crate::review::report::ReportFlags;
-use crate::sources::SchemaSource;
-use crate::subjects::{Intent, SubjectArgument, SubjectResolver, no_effect};
 use clap::Args;
 use registrar_client::Silent;
 use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
-use registrar_schema_files::Annotation;
-use registrar_schema_files::push::{GivenReference, Submission};
-use registrar_schema_files::registered::is_denied_or_missing;
-use registrar_schema_files::review::{
-    FixError, Purpose, Review, SchemaReport, SchemaResult, SubjectCheck, find_subject_hazards,
-};
+use registrar_schema_files::review::{FixError, Review, SchemaReport, SchemaResult};
 use registrar_text::Command;
 use std::collections::HashSet;
 
@@ -49,6 +42,8 @@ pub(crate) struct Check {
     #[arg(long, value_name = "OLD=NEW", conflicts_with = "validate", value_parser = parse_rename)]
     rename: Vec<Rename>,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     report: ReportFlags,
     #[command(flatten)]
     history: HistoryFlags,
@@ -69,11 +64,14 @@ impl Check {
             policy: self.lenient.then_some(Policy::Lenient),
             renames: self.rename.clone(),
             command: self.history.check_editable().is_ok().then(repeat_command),
-            reads_all_versions: true,
+            approvals: self.accept.approvals(),
             ..Review::new(self.report.reporter())
         };
         let is_written = !self.fix || self.fix_files(&review).await?;
-        let (mut reports, annotations) = self.reports(&review).await?;
+        let (mut reports, annotations) = checking::reports(&self.history, &review).await?;
+        for report in reports.iter_mut().filter(|report| self.validate && report.findings.is_empty()) {
+            report.verdict = SchemaResult::Valid;
+        }
         self.report.annotate(&annotations, self.history.sources.server.output)?;
         SchemaReport::merge_causes(&mut reports);
         let verdict = self.report.conclude(&reports, self.history.sources.server.output);
@@ -87,18 +85,12 @@ impl Check {
         self.history.check_editable()?;
 
         // These rounds are silent, because only the report after the last edit is printed.
-        let review = Review {
-            renames: review.renames.clone(),
-            examples: ExampleSearch::none(),
-            command: None,
-            reporter: &Silent,
-            ..*review
-        };
+        let review = Review { examples: ExampleSearch::none(), command: None, reporter: &Silent, ..review.clone() };
 
         // The fix of a file can be proven only after those of its imports.
         let mut progress = FixProgress { unused_renames: self.rename.clone(), ..FixProgress::default() };
         for _ in 0..MAX_FIX_ROUNDS {
-            let (reports, _) = self.reports(&review).await?;
+            let (reports, _) = checking::reports(&self.history, &review).await?;
             let has_edited = progress.apply_fixes(reports);
             if !has_edited {
                 break;
@@ -107,61 +99,6 @@ impl Check {
 
         progress.note_unfinished();
         Ok(!progress.has_write_error())
-    }
-
-    /// Checks the schemas that the command line names. Returns their reports, and the warnings about the project of
-    /// `registrar.toml` as a whole.
-    async fn reports(&self, review: &Review) -> Result<(Vec<SchemaReport>, Vec<Annotation>), Failure> {
-        if let Some(subject) = &self.history.subject {
-            return Ok((vec![Box::pin(self.against_subject(subject, review)).await?], Vec::new()));
-        }
-        let histories = self.history.compare(Purpose::Check(self.level), review.reporter).await?;
-        let refused = self.history.refusals(&histories.all, review.reporter)?;
-        let mut reports = Vec::new();
-        let advance = review.reporter.progress("checking", histories.all.len());
-        for history in &histories.all {
-            let mut report = review.check_compatibility(history)?;
-            advance();
-            if report.findings.is_empty() && refused.iter().any(|other| other.source == report.source) {
-                continue;
-            }
-            if report.findings.is_empty() && self.validate {
-                report.verdict = SchemaResult::Valid;
-            }
-            reports.push(report);
-        }
-        drop(advance);
-
-        SchemaReport::note_acceptances(&reports, SchemaResult::Incompatible, review.reporter);
-        histories.follow_moved_messages(&mut reports);
-        Ok((reports.into_iter().chain(refused).chain(histories.unchecked).collect(), histories.annotations))
-    }
-
-    async fn against_subject(&self, subject: &SubjectArgument, review: &Review) -> Result<SchemaReport, Failure> {
-        let HistoryFlags { sources, references, .. } = &self.history;
-        let source = self.history.only_source()?;
-        let client = sources.server.open().await?.uncounted().with_reference_cache();
-        let search = sources.search(source.path(), &[])?;
-        let subject =
-            &SubjectResolver::new(&client, &search.project).subject(subject, Intent::PredictWrite).await?.to_string();
-        no_effect::note_if_mistaken(&client, subject, "the schema is compared with nothing").await;
-
-        let (new, mut report) = if let SchemaSource::Path(path) = source {
-            let submission = Submission::new(&client, &search, subject, path, references, review.reporter).await?;
-            (submission.linked().await?, submission.check(review).await?)
-        } else {
-            let new = GivenReference::link(&client, subject, references, sources.load_one(source).await?).await?;
-            let body = (source.path().is_some() && references.is_empty()).then(|| new.request_alone()).flatten();
-            let report = SubjectCheck::new(&client, subject, review).check_compatibility(&new, body).await?;
-            (new, report)
-        };
-        let hazards = find_subject_hazards(&client, subject, &new, &search.project.settings_of(&new.own)).await;
-        report.warnings.extend(match hazards {
-            Err(error) if is_denied_or_missing(&error) => or_noted("the effects on tags and rules", Err(error)),
-            hazards => hazards?,
-        });
-        report.affected = affected_by(&client, subject, &new).await;
-        Ok(report)
     }
 }
 

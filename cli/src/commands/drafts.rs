@@ -1,21 +1,22 @@
 //! `registrar drafts`: creates, reviews and approves drafts, which are schemas that wait for approval.
 
 use crate::client::ServerFlags;
-use crate::failure::{Exit, Failure};
-use crate::flags::AliasFlag;
-use crate::flags::SchemaFile;
+use crate::failure::Failure;
+use crate::flags::{AcceptFlag, AliasFlag, SchemaFile};
 use crate::help::online;
 use crate::output::{Output, lines, note};
 use crate::review::hints;
+use crate::review::writing::{cleared_or_refused, note_passed};
 use crate::subjects::producers::EarlierLatest;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_effect};
+use crate::terminal::Terminal;
 use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
 use registrar_client::{RegistryClient, Transport};
-use registrar_schema_files::Settings;
+use registrar_explain::judge::Approvals;
 use registrar_schema_files::registered::cause_first;
-use registrar_schema_files::review::{SchemaReport, find_subject_hazards};
+use registrar_schema_files::review::{Outcome, Request, Review, SchemaReport, SubjectState};
 use serde_json::{Value, json};
 
 #[derive(Debug, Args)]
@@ -47,6 +48,8 @@ enum DraftsCommand {
         subject: SubjectArgument,
         #[command(flatten)]
         schema: SchemaFile,
+        #[command(flatten)]
+        accept: AcceptFlag,
     },
     /// Print a draft with its author and its schema, and what it would break
     #[command(after_help = online(&["registrar drafts get orders-value 1"]))]
@@ -59,7 +62,9 @@ enum DraftsCommand {
         /// Use the normalized form of the schema
         #[arg(long)]
         normalize: bool,
-        /// Skip the compatibility check
+        #[command(flatten)]
+        accept: AcceptFlag,
+        /// Approve all breaks and losses unseen; a break needs the permission registerUnchecked
         #[arg(long)]
         force: bool,
     },
@@ -97,20 +102,22 @@ impl Drafts {
                     columns,
                 )
             }
-            DraftsCommand::Create { subject, schema } => {
+            DraftsCommand::Create { subject, schema, accept } => {
                 let (subject, body, mut schema) =
                     schema.request(&client, &self.project, &subject, Intent::SendFile).await?;
-                let draft = client.extension(drafts::create(subject, body)).await.map_err(cause_first)?;
-                hints::note_warnings(&hints::accepted_warnings(schema.warnings().await));
+                let outcome = Box::pin(schema.judge(false, &accept.approvals())).await?.outcome;
+                let call = cleared_or_refused(&outcome, output)?.proposal(&subject, body);
+                let draft = client.extension(call).await.map_err(cause_first)?;
+                note_passed(&outcome.report, []);
                 output.members(&draft)
             }
             DraftsCommand::Get(DraftName { subject, draft }) => {
                 let subject = resolver.subject(&subject, Intent::Read).await?;
                 show_draft(&client, &subject, draft, output).await
             }
-            DraftsCommand::Approve { name, normalize, force } => {
+            DraftsCommand::Approve { name, normalize, accept, force } => {
                 let subject = resolver.subject(&name.subject, Intent::Change).await?;
-                approve_draft(&client, &subject, name.draft, normalize, force, output).await
+                approve_draft(&client, &subject, name.draft, normalize, accept.approvals_with(force), output).await
             }
             DraftsCommand::Discard { name: DraftName { subject, draft }, alias } => {
                 let subject = resolver.subject(&subject, Intent::Change).await?;
@@ -143,7 +150,8 @@ async fn list_all(client: &RegistryClient, prefix: Option<String>, output: Outpu
 /// Prints a draft with its schema, and what registering it would break.
 async fn show_draft(client: &RegistryClient, subject: &SubjectName, draft: u32, output: Output) -> Result<(), Failure> {
     let mut json = to_json(&client.extension(drafts::get(subject, draft)).await?)?;
-    let report = review_draft(client, &subject.to_string(), &json).await;
+    let report = explain_draft(client, subject.as_str(), &json).await.map(Some);
+    let report = hints::or_noted("what the draft would break", report);
 
     let schema = lines(json["schema"].as_str().unwrap_or_default().lines());
     let text = format!("{}\n\n{schema}", output.members_table(&json));
@@ -159,34 +167,24 @@ async fn show_draft(client: &RegistryClient, subject: &SubjectName, draft: u32, 
     Ok(())
 }
 
-/// Registers a draft, and prints the new version with its warnings. A refusal is explained with its causes.
+/// Judges and registers a draft, and prints the new version with its warnings.
 async fn approve_draft(
     client: &RegistryClient,
     subject: &SubjectName,
     draft_number: u32,
     normalize: bool,
-    force: bool,
+    approvals: Approvals,
     output: Output,
 ) -> Result<(), Failure> {
-    let call = drafts::approve(subject, draft_number).flag("normalize", normalize).flag("force", force);
+    let draft = to_json(&client.extension(drafts::get(subject, draft_number)).await?)?;
+    let outcome = judge_draft(client, request_of(subject.as_str(), &draft, normalize), approvals).await?;
+    let cleared = cleared_or_refused(&outcome, output)?;
 
-    // Review the draft first: after the approval it is the latest version, and would be compared with itself.
-    let report = match client.extension(drafts::get(subject, draft_number)).await {
-        Ok(draft) => Ok(review_draft(client, &subject.to_string(), &json!(draft)).await),
-        Err(failure) => Err(failure),
-    };
     let earlier_latest = EarlierLatest::read(client, subject.as_str()).await;
+    let version =
+        client.extension(cleared.draft_approval(subject.as_str(), draft_number).flag("normalize", normalize)).await?;
 
-    let version = match client.extension(call).await {
-        Err(failure) if failure.exit() == Exit::Finding => {
-            return Err(hints::refused(report.unwrap_or_default().as_ref(), failure));
-        }
-        approved => approved?,
-    };
-
-    let warnings = report.map(|report| report.unwrap_or_default().warnings);
-    hints::note_warnings(&hints::accepted_warnings(warnings));
-    version.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
+    note_passed(&outcome.report, version.warnings.iter().map(AsRef::as_ref));
     if let Some(line) = earlier_latest.compare(client).await.note {
         note(&line);
     }
@@ -196,16 +194,18 @@ async fn approve_draft(
     output.members(&version)
 }
 
-/// Finds what a draft would break in its subject, and who is affected. Returns `None` if it cannot be checked.
-async fn review_draft(client: &RegistryClient, subject: &str, draft: &Value) -> Option<SchemaReport> {
-    let schema = async {
-        let schema = serde_json::from_value(draft.clone()).map_err(|error| error.to_string())?;
-        hints::linked(client, subject, schema, format!("draft {}", draft["draft"])).await
-    }
-    .await;
-    let mut report = hints::compatibility_report(client, subject, schema.clone()).await?;
-    let schema = schema.ok()?;
-    let hazards = find_subject_hazards(client, subject, &schema, &Settings::of_request(draft)).await;
-    report.warnings.extend(hints::or_noted("whether its tags and rules fit", hazards));
-    Some(SchemaReport { affected: hints::affected_by(client, subject, &schema).await, ..report })
+fn request_of<'a>(subject: &'a str, draft: &'a Value, normalize: bool) -> Request<'a> {
+    Request { subject, label: format!("draft {}", draft["draft"]), body: draft, normalize }
+}
+
+async fn judge_draft(client: &RegistryClient, draft: Request<'_>, approvals: Approvals) -> Result<Outcome, Failure> {
+    let state = SubjectState::read(client, draft.subject).await;
+    Box::pin(draft.decide(client, &state, &Review { approvals, ..Review::new(&Terminal::Normal) })).await
+}
+
+/// Finds what a draft would break in its subject, and who is affected.
+async fn explain_draft(client: &RegistryClient, subject: &str, draft: &Value) -> Result<SchemaReport, Failure> {
+    let request = request_of(subject, draft, false);
+    let affected = hints::affected_by(client, subject, &request.linked(client).await?).await;
+    Ok(SchemaReport { affected, ..judge_draft(client, request, Approvals::default()).await?.report })
 }

@@ -2,14 +2,18 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
+use crate::flags::AcceptFlag;
 use crate::help::online;
 use crate::output::{note, write_out};
+use crate::review::writing::{cleared_or_refused, note_passed};
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
+use crate::terminal::Terminal;
 use clap::{Args, ValueEnum};
-use registrar_api::SchemaString;
+use registrar_api::{RegisterSchemaResponse, SchemaString};
 use registrar_client::{RegistryClient, Transport, Whole, calls};
 use registrar_codecs::SchemaType;
 use registrar_codecs::infer::{self, Dialect, Inferred, LatestSchema, Samples, TableOptions, TopArray};
+use registrar_schema_files::review::{Request, Review, SubjectState};
 use registrar_text::{MAX_BYTES, TextStream, printable};
 use serde_json::error::Category;
 use serde_json::{Value, json};
@@ -62,6 +66,8 @@ pub(crate) struct Infer {
     #[arg(long, value_name = "SUBJECT")]
     #[expect(clippy::option_option, reason = "clap's type for a flag whose value may be left out")]
     register: Option<Option<SubjectArgument>>,
+    #[command(flatten)]
+    accept: AcceptFlag,
     #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
@@ -237,6 +243,25 @@ impl Infer {
         Ok(samples)
     }
 
+    async fn judge_and_register(
+        &self,
+        client: &RegistryClient,
+        subject: &str,
+        body: &Value,
+    ) -> Result<RegisterSchemaResponse<'static>, Failure> {
+        let state = SubjectState::read(client, subject).await;
+        let review = Review { approvals: self.accept.approvals(), ..Review::new(&Terminal::Normal) };
+        let request = Request { subject, label: "the inferred schema".to_owned(), body, normalize: false };
+        let outcome = Box::pin(request.decide(client, &state, &review)).await?;
+        let cleared = cleared_or_refused(&outcome, self.server.output)?;
+
+        let compared = state.latest_number().filter(|_| cleared.is_forced());
+        let call = cleared.registration(subject, body.clone()).with_each("ifLatest", compared);
+        let registered = client.call(call.whole()).await?.typed;
+        note_passed(&outcome.report, []);
+        Ok(registered)
+    }
+
     async fn register(&self, client: &RegistryClient, subject: &str, body: Value) -> Result<(), Failure> {
         let look_up = async || {
             client
@@ -246,7 +271,7 @@ impl Infer {
         };
         let ((version, id), is_new) = match look_up().await {
             Err(failure) if failure.exit() == Exit::NotFound => {
-                let registered = client.call(calls::register(subject, body.clone()).whole()).await?.typed;
+                let registered = self.judge_and_register(client, subject, &body).await?;
                 // Older registries answer only the id.
                 (if let Some(version) = registered.version { (version, registered.id) } else { look_up().await? }, true)
             }

@@ -5,7 +5,6 @@ use crate::flags::Submission;
 use crate::help::online;
 use crate::subjects::Intent;
 use clap::Args;
-use registrar_schema_files::review::SchemaReport;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar lookup orders-value order.avsc"]))]
@@ -16,10 +15,6 @@ pub(crate) struct Lookup {
 
 impl Lookup {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        self.submission
-            .send(Intent::CompareFile, async |schema, normalize| {
-                Ok((schema.look_up(normalize).await?, SchemaReport::default()))
-            })
-            .await
+        self.submission.send(Intent::CompareFile, async |schema, normalize, _| schema.look_up(normalize).await).await
     }
 }

@@ -1,7 +1,7 @@
 //! `registrar push`: registers a tree of schema files with their imports, after checking all of them.
 
 use crate::failure::{Exit, Failure};
-use crate::flags::WorkerFlags;
+use crate::flags::{AcceptFlag, WorkerFlags};
 use crate::help::online;
 use crate::output::Output;
 use crate::review::report::{ReportFlags, print_lines};
@@ -27,6 +27,8 @@ pub(crate) struct Push {
     #[arg(long)]
     allow_older: bool,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     exclusions: ExcludeFlag,
     #[command(flatten)]
     report: ReportFlags,
@@ -51,6 +53,7 @@ impl Push {
         let options = self.options();
         self.report.annotate(&search.report_project(&paths, options.reporter)?, output)?;
         let mut push = push::Push::new(&client, &search, &paths, options)?;
+        push.set_approvals(self.accept.approvals());
         push.warn_of_files_named_like_subjects(&search.project);
 
         let mut plan = push.plan().await?;

@@ -2,16 +2,18 @@
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;
+use crate::flags::AcceptFlag;
 use crate::flags::values::pair;
 use crate::help::online;
-use crate::output::facts;
-use crate::output::note;
-use crate::review::hints;
+use crate::output::{facts, note};
+use crate::review::writing::{cleared_or_refused, note_passed};
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
+use crate::terminal::Terminal;
 use clap::Args;
-use registrar_client::{Transport, calls};
-use registrar_explain::hazards::HazardKind;
-use registrar_schema_files::review::SuccessiveVersions;
+use registrar_client::{RegistryClient, Transport, calls};
+use registrar_explain::hazards::{HazardKind, encryption_note};
+use registrar_formats::{EntityKind, TagEdit};
+use registrar_schema_files::review::{Request, Review, SubjectState, VERSION_PROPERTY};
 use serde_json::{Value, json};
 
 #[derive(Debug, Args)]
@@ -35,61 +37,86 @@ pub(crate) struct Tag {
     #[arg(long)]
     records: bool,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Tag {
-    /// Registers a copy of a version with tags added or removed, and warns of the effects, such as on encryption.
+    /// Judges and registers a copy of a version with tags added or removed.
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let tags_to_add = self.tag_entries(&self.add);
-        let tags_to_remove = self.tag_entries(&self.remove);
-
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
             self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
-        let version = version.unwrap_or_default();
         let name = subject.to_string();
+        let old = client.call_uncounted(calls::version(&subject, version.unwrap_or_default()).whole()).await;
+        let old = subject.or_suggest(&client, old).await?;
 
-        // These two reads are made before the change, for the warnings below.
-        let earlier_versions = SuccessiveVersions::read(&client, &name, None).await;
-        let old_version = client.call_uncounted(calls::version(&subject, version)).await;
-        // The registry would take a version that the subject lacks from another context.
-        let old_version = match old_version {
-            Err(error) if error.is_not_found() && client.keeps_to_default_context() => return Err(error),
-            result => result,
-        };
-
-        let call = calls::tag(&subject, version, json!({"tagsToAdd": tags_to_add, "tagsToRemove": tags_to_remove}));
-        let new_version = subject.or_suggest(&client, client.call(call.whole()).await).await?.json;
-
-        let find_warnings = async {
-            let mut versions = earlier_versions?;
-            let warnings = versions.add_registered().await?;
-            if let Some(line) = versions.finish().encryption_note()? {
-                note(&line);
-            }
-            Ok(warnings)
-        };
-        let mut warnings = hints::accepted_warnings(find_warnings.await);
+        let label = format!("{name}@{} with the new tags", old.typed.version);
+        let copy = self
+            .tagged_copy(&client, Request { subject: &name, label: label.clone(), body: &old.json, normalize: false })
+            .await?;
+        let state = SubjectState::read(&client, &name).await;
+        let review = Review { approvals: self.accept.approvals(), ..Review::new(&Terminal::Normal) };
+        let request = Request { subject: &name, label, body: &copy, normalize: false };
+        let mut outcome = Box::pin(request.decide(&client, &state, &review)).await?;
         // With `--remove`, a dropped tag is intended.
         if !self.remove.is_empty() {
-            warnings.retain(|warning| warning.kind != HazardKind::TagDropped.name());
+            outcome.report.warnings.retain(|warning| warning.kind != HazardKind::TagDropped.name());
         }
-        hints::note_warnings(&warnings);
+        let cleared = cleared_or_refused(&outcome, self.server.output)?;
 
-        if old_version.is_ok_and(|old| new_version["schema"] == *old.schema) {
+        let body = json!({"tagsToAdd": self.tag_entries(&self.add), "tagsToRemove": self.tag_entries(&self.remove)});
+        let compared = state.latest_number().filter(|_| cleared.is_forced());
+        let call = cleared.tagging(&name, old.typed.version, body).with_each("ifLatest", compared);
+        let new = client.call(call.whole()).await?.json;
+
+        if let Some(line) = encryption_note(&outcome.newly_encrypted) {
+            note(&line);
+        }
+        note_passed(&outcome.report, []);
+        if new["schema"] == old.json["schema"] {
             note(
                 "no tag has changed, because the schema had the added ones and lacked the removed ones; check their spelling",
             );
         }
-        self.server.output.show(&new_version, &facts(&new_version, ["id", "version", "guid"]))
+        self.server.output.show(&new, &facts(&new, ["id", "version", "guid"]))
+    }
+
+    /// Returns the body of a registration that does what the registry will do with the tags of the version `old`.
+    async fn tagged_copy(&self, client: &RegistryClient, old: Request<'_>) -> Result<Value, Failure> {
+        let mut copy = json!({"version": -1, "metadata": {}});
+        for name in ["schemaType", "schema", "references", "metadata"] {
+            if let Some(value) = old.body.get(name).filter(|value| !value.is_null()) {
+                copy[name] = value.clone();
+            }
+        }
+        if let Some(properties) = copy.pointer_mut("/metadata/properties").and_then(Value::as_object_mut) {
+            properties.remove(VERSION_PROPERTY);
+        }
+
+        // The judge reports a schema that cannot be read.
+        if let Ok(schema) = old.linked(client).await?.parsed() {
+            copy["schema"] = schema.with_tags(&self.edits()).map_err(|why| why.to_string())?.text().into();
+        }
+        Ok(copy)
+    }
+
+    fn kind(&self) -> EntityKind {
+        if self.records { EntityKind::Record } else { EntityKind::Field }
+    }
+
+    fn edits(&self) -> Vec<TagEdit> {
+        let edit = |path: &String, add, remove| TagEdit { path: path.clone(), kind: self.kind(), add, remove };
+        let additions = self.add.iter().map(|(path, tag)| edit(path, vec![tag.clone()], Vec::new()));
+        additions.chain(self.remove.iter().map(|(path, tag)| edit(path, Vec::new(), vec![tag.clone()]))).collect()
     }
 
     /// Turns `PATH=TAG` pairs into the JSON items of a request's `tagsToAdd` or `tagsToRemove`.
     fn tag_entries(&self, pairs: &[(String, String)]) -> Vec<Value> {
-        let entity_type = if self.records { "sr_record" } else { "sr_field" };
+        let entity_type = self.kind().name();
         let mut entries = Vec::new();
         for (path, tag) in pairs {
             entries.push(json!({"schemaEntity": {"entityPath": path, "entityType": entity_type}, "tags": [tag]}));

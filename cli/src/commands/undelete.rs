@@ -5,6 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{note, plain};
 use crate::review::hints;
+use crate::review::writing::why_refused;
 use crate::subjects::producers::{self, EarlierLatest};
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use crate::terminal::Terminal;
@@ -112,8 +113,9 @@ impl Undelete {
                     "the causes",
                     explain_undelete(client, subject.as_str(), version, &Terminal::Normal).await,
                 );
-                let refusal = hints::refused(report.as_ref(), refusal);
-                Err(refusal.kind.because(format!("{refusal}; --force undeletes version {version} all the same")))
+                let report = report.filter(|report| !report.findings.is_empty()).inspect(hints::note_report);
+                let why = report.as_ref().map_or(refusal.message.as_str(), |report| why_refused(report));
+                Err(refusal.kind.because(format!("{why}; --force undeletes version {version} all the same")))
             }
             result => subject.or_suggest_deleted(client, &["--deleted"], result).await,
         }

@@ -1,20 +1,21 @@
-//! `registrar validate`: asks the registry whether it would accept a schema, without registering it.
+//! `registrar validate`: says whether `register` would accept a schema, without registering it.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::flags::SchemaFile;
+use crate::flags::{AcceptFlag, SchemaFile};
 use crate::help::online;
 use crate::output::{Output, lines};
-use crate::review::hints;
 use crate::review::report::style_within;
+use crate::review::writing::passed_lines;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
 use crate::views::to_json;
 use clap::Args;
-use registrar_api::Validation;
+use registrar_api::{ErrorCode, Validation};
 use registrar_client::calls::rules;
-use registrar_explain::violations::refusing;
+use registrar_explain::judge::Cleared;
 use registrar_schema_files::registered::cause_first;
-use registrar_schema_files::review::{Finding, SchemaReport};
+use registrar_schema_files::review::{Outcome, SchemaReport};
+use serde_json::json;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
@@ -27,76 +28,63 @@ pub(crate) struct Validate {
     #[arg(long)]
     normalize: bool,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Validate {
-    /// Asks the registry whether it would accept a schema, and fails if not. It adds the causes of a refusal, or the
-    /// risks of a new version, to the result.
+    /// Predicts what `register` would do, and fails if that is a refusal. It adds the causes of a refusal, or the risks
+    /// of a new version, to the result of the registry's dry run.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let (subject, body, mut schema) =
+        let (subject, mut body, mut schema) =
             self.schema.request(&client, &self.project, &self.subject, Intent::PredictWrite).await?;
-        let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
+        let dry_run =
+            async |body| client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await;
 
-        let breaks_lint_rule = refusing(&result).any(|violation| violation.check.is_some());
-        let refusal_report = if result.is_compatible == Some(false) || breaks_lint_rule {
-            hints::or_noted("the causes", Box::pin(schema.refusal(self.normalize)).await)
-        } else {
-            None
-        };
+        let mut result = dry_run(body.clone()).await?;
+        let Outcome { report, cleared, .. } =
+            Box::pin(schema.judge(self.normalize, &self.accept.approvals())).await?.outcome;
+        if cleared.is_some_and(Cleared::is_forced) {
+            body["pending"] = json!({"force": true});
+            result = dry_run(body).await?;
+        }
+        result.is_valid &= cleared.is_some();
 
-        let makes_version = result.is_valid && result.is_new != Some(false);
-        let risks = if makes_version { hints::accepted_warnings(schema.warnings().await) } else { Vec::new() };
-
-        let text = describe_result(&result, refusal_report.as_ref(), &risks, self.server.output);
         let mut json = to_json(&result)?;
-        if let Some(refusal_report) = &refusal_report {
-            json["explanation"] = to_json(refusal_report)?;
+        if cleared.is_none() {
+            json["explanation"] = to_json(&report)?;
+        } else if report.all_findings().next().is_some() {
+            json["risks"] = to_json(&report.all_findings().collect::<Vec<_>>())?;
         }
-        if !risks.is_empty() {
-            json["risks"] = to_json(&risks)?;
-        }
-        self.server.output.show(&json, &text)?;
+        self.server.output.show(&json, &describe_result(&result, &report, self.server.output))?;
 
         if let (Some(false), Some(version)) = (result.is_new, result.version) {
             no_effect::note_if_older(&client, &subject, version).await;
         }
-        if result.is_valid { Ok(()) } else { Err(Exit::Finding.because("the registry would refuse the schema")) }
+        if result.is_valid { Ok(()) } else { Err(Exit::Finding.because("a registration would be refused")) }
     }
 }
 
-/// Returns the errors, warnings and verdict as text. A `refusal_report` replaces the registry's errors.
-fn describe_result(
-    result: &Validation,
-    refusal_report: Option<&SchemaReport>,
-    risks: &[Finding],
-    output: Output,
-) -> String {
-    let mut text_lines = Vec::new();
-    if let Some(report) = refusal_report {
-        text_lines.extend(report.lines(style_within(output)));
-    } else {
-        // A refusal for the mode or the name has only a message.
+/// Returns the errors, warnings and verdict as text. A `report` that refuses the schema replaces the registry's errors.
+fn describe_result(result: &Validation, report: &SchemaReport, output: Output) -> String {
+    let is_explained = !report.findings.is_empty();
+    let mut text_lines = if is_explained { report.lines(style_within(output)) } else { passed_lines(report) };
+
+    // A refusal for the mode or the name has only a message.
+    if !is_explained || result.error_code == Some(ErrorCode::Denied.number()) {
         let errors = if result.errors.is_empty() { result.message.as_slice() } else { result.errors.as_slice() };
-        for error in errors {
-            if !registrar_client::quotes_old_schema(error) {
-                text_lines.push(format!("error: {}", cause_first(error.clone()).message));
-            }
+        for error in errors.iter().filter(|error| !registrar_client::quotes_old_schema(error)) {
+            text_lines.push(format!("error: {}", cause_first(error.clone()).message));
         }
     }
 
-    let risk_report = SchemaReport { warnings: risks.to_vec(), ..SchemaReport::default() };
-    let printed_report = refusal_report.unwrap_or(&risk_report);
-    for warning in &result.warnings {
-        if !printed_report.is_repeated_by(warning) {
-            text_lines.push(format!("warning: {warning}"));
-        }
+    for warning in result.warnings.iter().filter(|warning| !report.is_repeated_by(warning)) {
+        text_lines.push(format!("warning: {warning}"));
     }
-    text_lines.extend(hints::warning_lines(risks));
-
     if result.is_valid {
         text_lines.push("the registry would accept the schema".to_owned());
     }

@@ -10,7 +10,6 @@ use clap::Args;
 use registrar_client::RegistryClient;
 use registrar_explain::missing::FailedLookup;
 use registrar_schema_files::push::{self, GivenReference};
-use registrar_schema_files::review::SchemaReport;
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -39,15 +38,14 @@ pub(crate) struct Submission {
 }
 
 impl Submission {
-    /// Runs `register` or `lookup`: it reads the schema file, sends it, and prints the id, version and guid. A refusal
-    /// or a failed lookup is explained.
+    /// Runs `register` or `lookup`: it reads the schema file, sends it, and prints the id, version and guid. A failed
+    /// lookup is explained.
     ///
-    /// `send_request` gets the schema and the value of `--normalize`. It returns the response and the report that it
-    /// has printed, so that no warning appears twice.
+    /// `send_request` gets the schema, the value of `--normalize` and the output format, and returns the response.
     pub(crate) async fn send(
         self,
         intent: Intent,
-        send_request: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<(Value, SchemaReport), Failure>,
+        send_request: impl AsyncFnOnce(&mut push::Submission<'_>, bool, Output) -> Result<Value, Failure>,
     ) -> Result<(), Failure> {
         let (Some(subject), Some(file)) = (self.subject.or(self.subject_flag), self.file.or(self.file_flag)) else {
             return Err(Exit::Usage.because("give a subject and a file"));
@@ -59,15 +57,8 @@ impl Submission {
         let mut schema =
             push::Submission::new(&client, &search, &subject, &file, &self.references, &Terminal::Normal).await?;
 
-        let (response, printed_report) = match send_request(&mut schema, self.normalize).await {
+        let response = match send_request(&mut schema, self.normalize, self.sources.server.output).await {
             Ok(response) => response,
-            Err(error) if hints::has_findings(&error) => {
-                let report = hints::or_noted("the causes", Box::pin(schema.refusal(self.normalize)).await);
-                if let (Some(report), Output::Json) = (&report, self.sources.server.output) {
-                    Output::Json.show(&serde_json::json!(report), "")?;
-                }
-                return Err(hints::refused(report.as_ref(), error));
-            }
             Err(error) => {
                 if error.is_not_found()
                     && let Some(lookup) = hints::or_noted("the cause", schema.as_lookup(self.normalize).await)
@@ -78,7 +69,6 @@ impl Submission {
             }
         };
 
-        note_new_warnings(&response, &printed_report);
         if intent == Intent::SendFile {
             note_unexpected_registration(&client, &subject, &schema, &response).await;
         }
@@ -91,16 +81,6 @@ async fn note_why_not_found(client: &RegistryClient, lookup: &FailedLookup) {
     let advice = lookup.explain(client).await;
     for line in hints::advice_lines(client, "the cause", advice).await {
         note(&line);
-    }
-}
-
-/// Prints the warnings of the registry's response, except those that `printed_report` has shown already.
-fn note_new_warnings(response: &Value, printed_report: &SchemaReport) {
-    let Some(warnings) = response["warnings"].as_array() else { return };
-    for warning in warnings.iter().filter_map(Value::as_str) {
-        if !printed_report.is_repeated_by(warning) {
-            note(&format!("warning: {warning}"));
-        }
     }
 }
 

@@ -8,7 +8,8 @@ use registrar_client::Reporter;
 
 use registrar_schema_files::push::GivenReference;
 use registrar_schema_files::review::{
-    Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals, warn_of_misspelt_logical_types,
+    Baseline, Histories, History, Review, Revision, SchemaReport, against_sets, refusals,
+    warn_of_misspelt_logical_types,
 };
 use registrar_schema_files::{FileSearch, SchemaSet, has_schema_extension};
 use std::path::{Path, PathBuf};
@@ -77,17 +78,19 @@ impl HistoryFlags {
         }
     }
 
-    pub(crate) fn uses_git(&self) -> bool {
-        self.git.is_some()
-    }
-
-    /// Returns whether the earlier versions come from Git or from an earlier copy of the folder.
-    pub(crate) fn names_revision(&self) -> bool {
+    /// Returns what the earlier versions are, which tells `lint` what is new in a schema.
+    pub(crate) fn baseline(&self) -> Baseline {
         let is_revision = |source: &SchemaSource| match source {
             SchemaSource::Path(path) => path.is_dir(),
             other => matches!(other, SchemaSource::Git { .. }),
         };
-        self.uses_git() || self.against.iter().any(is_revision)
+        if self.git.is_some() || self.subject.is_some() {
+            Baseline::Change
+        } else if self.against.iter().any(is_revision) {
+            Baseline::Folder
+        } else {
+            Baseline::Files
+        }
     }
 
     pub(crate) fn names_earlier_versions(&self) -> bool {
@@ -143,11 +146,8 @@ impl HistoryFlags {
 
     /// Loads the new schemas, and pairs each with its earlier versions from `--git` or `--against`. The result also has
     /// the warnings about the project, and the reports of changed files that could not be read.
-    pub(crate) async fn compare(
-        &self,
-        purpose: Purpose,
-        reporter: &'static dyn Reporter,
-    ) -> Result<Histories, Failure> {
+    pub(crate) async fn compare(&self, review: &Review) -> Result<Histories, Failure> {
+        let reporter = review.reporter;
         let (search, sources) = self.search_and_sources()?;
         for source in &sources {
             if let SchemaSource::Path(path) = source {
@@ -159,17 +159,17 @@ impl HistoryFlags {
         new_schemas.report_omissions(reporter);
         let source_paths: Vec<_> = sources.iter().filter_map(SchemaSource::path).map(PathBuf::from).collect();
         let annotations = search.report_project(&source_paths, reporter)?;
-        if purpose == Purpose::Lint {
+        if review.lint.is_some() {
             let is_whole_project = self.exclusions.exclude.is_empty() && search.reads_whole_project(&source_paths);
             new_schemas.review_encryption(is_whole_project, reporter)?;
         }
 
         let mut histories = if let Some(name) = &self.git {
             let revision = Revision { name, paths: &paths, renamed: &self.renamed, added: &self.added };
-            revision.histories(&search, new_schemas, purpose, reporter)?
+            revision.histories(&search, new_schemas, review.level, reporter)?
         } else {
             let earlier_sets = self.load_earlier_sets(&search).await?;
-            against_sets(new_schemas, earlier_sets, purpose, reporter)?
+            against_sets(new_schemas, earlier_sets, review.level, reporter)?
         };
         histories.annotations.extend(annotations);
 

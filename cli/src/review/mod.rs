@@ -1,6 +1,8 @@
-//! The flags that `check`, `lint` and `push` share. `registrar_schema_files::review` does the work.
+//! What the commands share that judge a schema change. `registrar_schema_files::review` does the work.
 
+pub(crate) mod checking;
 pub(crate) mod hints;
 pub(crate) mod history;
 pub(crate) mod report;
 pub(crate) mod unblock;
+pub(crate) mod writing;

@@ -8,7 +8,7 @@ use registrar_api::{ErrorCode, RefusedRequest};
 use registrar_client::{Failure, RegistryClient, Reporter};
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, REGISTRY_FLAGS};
-use registrar_schema_files::review::{Review, SchemaReport, Style, SubjectCheck};
+use registrar_schema_files::review::{Opinion, Review, SchemaReport, Style, SubjectCheck, SubjectState};
 use registrar_text::{Command, shell_word};
 
 /// Explains why a client's lookup did not find its schema, and returns the lines to print. If the subject lacks the
@@ -64,13 +64,10 @@ pub(crate) async fn explain(
 ) -> Result<(Vec<String>, SchemaReport), Failure> {
     let verdict = client.extension(lookup.dry_run(false)).await?;
     let schema = hints::linked(client, subject, lookup.schema.clone(), "its schema, judged now".to_owned()).await?;
-    let check = SubjectCheck::new(client, subject, review);
+    let state = SubjectState::read(client, subject).await;
     // The dry run of a read-only subject says nothing about the schema.
-    let mut report = if verdict.error_code == Some(ErrorCode::Denied.number()) {
-        check.check_compatibility(&schema, None).await?
-    } else {
-        check.explain_dry_run(&schema, &verdict).await
-    };
+    let dry_run = Some(&verdict).filter(|verdict| verdict.error_code != Some(ErrorCode::Denied.number()));
+    let mut report = SubjectCheck::new(client, &state, review).explain(&schema, Opinion::of(dry_run, None)).await?;
 
     if verdict.is_valid {
         return Ok((vec![refused.message.clone(), "The registry accepts this schema now.".to_owned()], report));

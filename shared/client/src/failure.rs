@@ -75,6 +75,7 @@ impl Failure {
             _ if self.is_denied() => Exit::Denied,
             _ if self.is_not_found() => Exit::NotFound,
             _ if self.is_conflict() => Exit::Finding,
+            ErrorKind::Refused { code: Some(ErrorCode::ContentRuleBroken), .. } => Exit::Finding,
             _ => Exit::Failed,
         }
     }

@@ -1,6 +1,7 @@
 //! Formats the advice to add an `accept` entry, which approves an intended breaking change, to `registrar.toml`. The
 //! entry is printed in the syntax that the user's file already has, so that it can be pasted.
 
+use crate::judge::Approvals;
 use serde_json::json;
 
 /// A suggested entry for the list `accept` in `registrar.toml`, which approves an intended change that a check would
@@ -25,6 +26,11 @@ impl AcceptEntry {
         format!("{{{}}}", self.keys(reason).join(", "))
     }
 
+    /// Returns the one id by which the flag `--accept` approves all that `entries` would.
+    pub(crate) fn id_of(entries: &[Self]) -> String {
+        Approvals::id_of(entries.iter().flat_map(|entry| entry.change.split('_')))
+    }
+
     pub(crate) fn join(entries: &[Self]) -> String {
         entries.iter().map(|entry| entry.with_reason("")).collect::<Vec<_>>().join(", ")
     }
@@ -33,8 +39,10 @@ impl AcceptEntry {
 /// The TOML syntax in which a `registrar.toml` writes its `accept` entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum AcceptForm {
-    /// `registrar.toml` has no key `accept` yet.
+    /// There is no `registrar.toml`, so only the flag `--accept` can approve a change.
     #[default]
+    NoProject,
+    /// `registrar.toml` has no key `accept` yet.
     Absent,
     /// The entries are in one list, as in `accept = [...]`.
     List,
@@ -43,11 +51,17 @@ pub enum AcceptForm {
 }
 
 impl AcceptForm {
+    /// Returns the sentence that offers to approve a change: with the flag `--accept`, or in a project with `entries`.
+    pub fn offer(self, entries: &[AcceptEntry]) -> String {
+        let flag = format!("If this is intended, give --accept {}", AcceptEntry::id_of(entries));
+        if self == Self::NoProject { flag } else { format!("{flag} or {}", self.instruction(entries)) }
+    }
+
     /// Returns the advice to add `entries` to `accept` in `registrar.toml`. It ends with the entries, in a form that can
     /// be pasted into that file.
     pub fn instruction(self, entries: &[AcceptEntry]) -> String {
         let to_paste = match self {
-            Self::List => format!(": {}", AcceptEntry::join(entries)),
+            Self::NoProject | Self::List => format!(": {}", AcceptEntry::join(entries)),
             Self::Absent => format!("; put this at its top: accept = [{}]", AcceptEntry::join(entries)),
             Self::Tables => {
                 let table = |entry: &AcceptEntry| format!("\n[[accept]]\n{}", entry.keys("").join("\n"));

@@ -174,11 +174,6 @@ impl Suggestions {
             && fix.renumbered.iter().any(|site| site.owner == cause.site.owner)
     }
 
-    /// Returns the advice to approve an intended change by adding `entries` to `accept` in `registrar.toml`.
-    pub fn offer(&self, entries: &[AcceptEntry]) -> String {
-        format!("If this is intended, {}", self.accept_form.instruction(entries))
-    }
-
     /// Asks the registry to validate each edited schema, and drops the edits that it would refuse, as for a content
     /// rule. `dry_run` is the request that validates the unedited schema. An edit stays if the registry gives no
     /// verdict on its text, as for a read-only subject.
@@ -326,8 +321,11 @@ impl Serialize for Suggestions {
         }
         let mut steps: Vec<_> = self.safe_ways_out().collect();
         if !self.accept_entries.is_empty() {
-            members.serialize_entry("accept", &AcceptEntry::join(&self.accept_entries))?;
-            steps.extend(self.offer(&self.accept_entries).splitn(2, '\n').map(str::to_owned));
+            members.serialize_entry("acceptId", &AcceptEntry::id_of(&self.accept_entries))?;
+            if self.accept_form != AcceptForm::NoProject {
+                members.serialize_entry("accept", &AcceptEntry::join(&self.accept_entries))?;
+                steps.extend(self.accept_form.offer(&self.accept_entries).splitn(2, '\n').map(str::to_owned));
+            }
         }
         steps.extend(self.way_past_rules.clone());
         steps.extend(self.fallbacks());

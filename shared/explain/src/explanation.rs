@@ -2,11 +2,11 @@
 //! demonstrates it if one is found.
 
 use crate::example_text::Focus;
-use crate::order::UpgradeSafety;
 use registrar_codecs::{Codec, Counterexample, hex};
 use registrar_formats::review::{Cause, Direction, LossKind, PairAnalysis};
 use registrar_formats::{
-    Budget, Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, NamedText, Policy, Schema, SchemaType, Strictness, parse,
+    Budget, Difference, Exceeded, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, NamedText, Policy, Schema, SchemaType,
+    Strictness, parse,
 };
 use registrar_text::shorten;
 use serde::Serialize;
@@ -194,6 +194,7 @@ impl Explanation {
 
 /// The incompatibilities and data losses that a comparison of two versions has found in one direction, backward or
 /// forward.
+#[derive(Clone)]
 pub struct Explanations {
     /// The explanations of the changes that the compatibility check refuses.
     pub breaks: Vec<Explanation>,
@@ -206,6 +207,8 @@ pub struct Explanations {
     /// `None` if that proof is undecided. Every other case is `Some(false)`, including a forward comparison and one
     /// without incompatibilities.
     pub(crate) are_breaks_harmless: Option<bool>,
+    /// The limit that has ended the search for losses early, if one has.
+    pub(crate) exceeded: Option<Exceeded>,
 }
 
 type ImportExamples = HashMap<(Direction, String), Option<Example>>;
@@ -292,26 +295,14 @@ impl ExampleSearch {
 
 /// Explains why a schema is incompatible with its earlier versions, or loses values. All comparisons of the schema
 /// share one work budget.
-#[derive(Default)]
-pub struct Explainer {
+pub(crate) struct Explainer {
     budget: Budget,
-    policy: Option<Policy>,
-    /// The risks for old and new consumers, from which the safe order of upgrades follows. The caller records each
-    /// comparison's result here.
-    pub safety: UpgradeSafety,
-    /// The search for example messages, whose budget the whole command or web page shares.
-    pub examples: ExampleSearch,
+    policy: Policy,
 }
 
 impl Explainer {
-    /// Returns an explainer for one schema, which shares the budget of `examples` with the other schemas.
-    pub fn new(examples: &ExampleSearch) -> Self {
-        Self { examples: examples.clone(), ..Self::default() }
-    }
-
-    /// Sets the JSON Schema compatibility policy for the comparisons that follow. The default is STRICT.
-    pub fn set_policy(&mut self, policy: Policy) {
-        self.policy = Some(policy);
+    pub(crate) fn new(policy: Policy, budget: Budget) -> Self {
+        Self { budget, policy }
     }
 
     /// Explains the `differences` that a check has found in one direction, which may be none. Examples are left to
@@ -319,7 +310,7 @@ impl Explainer {
     ///
     /// If `old` is not the latest version, the caller passes the latest one as `latest`. The result then has no data
     /// losses, since those come from earlier changes, or are found by a separate check of the older versions.
-    pub fn explain(
+    pub(crate) fn explain(
         &mut self,
         new: &Version,
         old: &Version,
@@ -331,7 +322,7 @@ impl Explainer {
             new: (&new.schema, &new.references),
             old: (&old.schema, &old.references),
             direction,
-            policy: self.policy.unwrap_or(Policy::Strict),
+            policy: self.policy,
         };
         let mut causes = pair.explain(latest, differences, &mut self.budget);
         if latest.is_some() {
@@ -353,7 +344,7 @@ impl Explainer {
         let difference_bytes: usize =
             differences.iter().map(|difference| difference.path.len() + difference.info.len()).sum();
         let is_cut = differences.len() >= MAX_DIFFERENCES || difference_bytes >= MAX_DIFFERENCE_BYTES;
-        Explanations { breaks, losses, is_cut, are_breaks_harmless }
+        Explanations { breaks, losses, is_cut, are_breaks_harmless, exceeded: causes.exceeded }
     }
 
     /// Marks the `breaks` of a JSON Schema as harmless. It is called once it is proved that every old record stays

@@ -1,7 +1,7 @@
 //! Why a registry refuses or does not find a schema, and what fixes that. The commands and the web UI show these
 //! values.
 //!
-//! An [`Explainer`] turns the differences of a check into [`Explanation`]s. An [`AdviceRequest`] tries edits and other
+//! [`judge`] finds the problems of a change, each with its [`Explanation`]. An [`AdviceRequest`] tries edits and other
 //! settings, and returns those that pass as [`Advice`]. [`missing`] and [`affected`] search a [`Registry`] with the
 //! caller's own permissions.
 //!
@@ -19,6 +19,7 @@ mod explanation;
 mod fix;
 mod fix_search;
 pub mod hazards;
+pub mod judge;
 mod language;
 pub mod missing;
 mod order;
@@ -38,7 +39,7 @@ pub mod violations;
 pub use accept_advice::{AcceptEntry, AcceptForm};
 pub use advice::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions, for_caller};
 pub use declarations::Declarations;
-pub use explanation::{Example, ExampleSearch, Explainer, Explanation, Explanations, Version};
+pub use explanation::{Example, ExampleSearch, Explanation, Explanations, Version};
 pub use fix::{Fix, FixCaveat, with_line_breaks};
 pub use language::recognize_language;
 pub use order::{UpgradeOrder, UpgradeSafety};

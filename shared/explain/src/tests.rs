@@ -1,9 +1,8 @@
 //! Table-driven tests of the suggested fixes, of the order of upgrades, and of guessing a schema's language.
 
+use crate::explanation::Explainer;
 use crate::missing::mistakes::other_language;
-use crate::{
-    AdviceRequest, Explainer, Rename, SettingPlace, SettingSources, Suggestions, UpgradeOrder, UpgradeSafety, Version,
-};
+use crate::{AdviceRequest, Rename, SettingPlace, SettingSources, Suggestions, UpgradeOrder, UpgradeSafety, Version};
 use registrar_formats::review::Direction;
 use registrar_formats::{Policy, ProtobufRules, SchemaType, Strictness, compatibility_with, parse};
 use registrar_model::Level;
@@ -202,7 +201,7 @@ fn no_order_of_upgrades_loses_a_value() {
         (closed, &closed.replacen('{', "{'required':['a'],", 1), ProducersFirst),
     ] {
         let [after, before] = [new, old].map(version);
-        let mut explainer = Explainer::default();
+        let mut explainer = Explainer::new(Policy::Strict, registrar_formats::Budget::default());
         let mut safety = UpgradeSafety::default();
         for direction in [Direction::Backward, Direction::Forward] {
             let (reader, writer) = direction.arrange(&after.schema, &before.schema);

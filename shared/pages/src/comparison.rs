@@ -1,22 +1,24 @@
-//! Compares a schema with earlier versions in both directions, with the same compatibility code as the registry.
+//! Reads the earlier versions of a subject for the judge, and arranges its problems for the pages.
 
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::{Api, ReadAhead};
 use crate::error::PageError;
 use crate::html::cut;
 use crate::page::Page;
-use registrar_explain::{CheckConfig, Explainer, Explanation, Suggestions, UpgradeOrder, Version};
-use registrar_formats::review::{Cause, ChangeFindings, ChangeReview, Checks, Direction, LossKind};
+use registrar_explain::judge::{Against, Change, Earlier, Effort, Judge, Judgment, Problem, Standing};
+use registrar_explain::{ApprovedCauses, CheckConfig, Explanation, Suggestions, UpgradeOrder, Version};
+use registrar_formats::Budget;
+use registrar_formats::review::{Cause, Direction, LossKind};
 use registrar_formats::succession::{Availability, Reach, Role, SkipReason, VersionSelector, reserved_fields};
-use registrar_formats::{Budget, Schema, compatibility_within};
 use registrar_model::{Level, Metadata};
 use std::collections::HashMap;
+use std::sync::Arc;
 
 /// The most earlier versions that one compatibility comparison reads. Each takes a REST request, and a schema to parse.
 const MAX_READ_VERSIONS: usize = 100;
-const TOO_MANY_VERSIONS: &str = "Only the newest hundred versions were read. The Check page compares all versions.";
+const TOO_MANY_VERSIONS: &str = "a page reads only the newest hundred versions";
 /// The most incompatibilities that a comparison of two schemas describes in one direction, since a page repeats them
-/// for each compatibility level. It also limits the described changes that lose values of records.
+/// for each compatibility level.
 const MOST_DESCRIBED: usize = 100;
 
 /// The options of a subject's configuration that affect the result of a compatibility check.
@@ -80,91 +82,84 @@ pub(crate) struct Comparison {
     /// The messages about reserved field names (`confluent:reserved`) that the schema uses, or that its metadata no
     /// longer reserves. Each refuses the schema even at the compatibility level NONE.
     pub(crate) reserved: Vec<String>,
-    /// For each direction, the incompatibilities with the newest version that has any.
+    /// What the judge has found.
+    pub(crate) problems: Vec<Problem>,
+    /// The breaks among the problems, by version and direction.
     incompatibilities: Vec<Incompatibilities>,
-    /// The schema changes that pass the compatibility check although they lose values of records, in both directions.
-    /// `MOST_DESCRIBED` limits how many are kept.
-    losses: Vec<Explanation>,
     /// The sentence about the first misread value for which the registry refuses the schema.
     misreading: Option<String>,
-    /// Whether the search for data that the new schema loses against older versions has stopped at its work limit.
-    pub(crate) is_drift_incomplete: bool,
-    explainer: Explainer,
-    /// The schema of the newest compared version that has the same schema type as the new schema.
-    latest: Option<Schema>,
-    /// The message that says why the comparison stopped early, such as too many versions, or `None` if it did not.
+    order: Option<UpgradeOrder>,
+    /// Why a version that the level compares has been left out, or `None` if none has.
     stop_reason: Option<String>,
 }
 
 impl Comparison {
-    /// Compares a schema with the earlier versions that `level` checks against, the newest first. It checks both
-    /// directions, so the result for FULL also serves BACKWARD and FORWARD, and likewise for the transitive levels.
-    ///
-    /// A direction is decided by its first incompatible version, and the search ends once both are decided. The result
-    /// also has the values that a compatible change loses.
+    /// Judges a schema at `level`. The result for FULL also serves BACKWARD and FORWARD, and likewise for the
+    /// transitive levels. A direction is decided by its first incompatible version.
     pub(crate) async fn of(page: &Page<'_>, request: ComparisonRequest<'_>, level: Level) -> Result<Self, PageError> {
         page.api.ui_request.admit(usize::MAX).await;
 
-        let mut comparer = VersionComparer::new(page, request);
-        let newest_metadata = comparer.compare_with_earlier_versions(level).await?;
+        let mut comparer = VersionComparer::new(page, request, level);
+        let newest_metadata = comparer.compare_with_earlier_versions().await?;
 
-        let VersionComparer { mut comparison, loss_review, .. } = comparer;
-        comparison.add_losses_against_older_versions(loss_review.finish());
+        let VersionComparer { mut comparison, judge, added, .. } = comparer;
+        comparison.record(judge.finish(), &added);
+        if !page.ui_request.settings().exact_confluent {
+            comparison.misreading = comparison.problems.iter().find_map(misreading_of_latest);
+        }
         if request.rules.validates_fields {
             comparison.reserved = reserved_fields(&request.schema.schema, request.metadata, newest_metadata.as_ref());
         }
         Ok(comparison)
     }
 
-    /// Returns the directions, backward and forward, in which no incompatibility has been found yet. It returns none
-    /// once the comparison has stopped early.
-    fn undecided_directions(&self) -> Vec<Direction> {
-        if self.stop_reason.is_some() {
-            return Vec::new();
-        }
-        let is_open = |direction: &Direction| self.incompatibilities.iter().all(|known| known.direction != *direction);
-        [Direction::Backward, Direction::Forward].into_iter().filter(is_open).collect()
+    /// Judges the first version of a subject.
+    pub(crate) fn of_first(page: &Page<'_>, schema: &Version, rules: CheckRules<'_>, level: Level) -> Self {
+        Self { problems: start_judge(page, schema, rules, level).finish().problems, ..Self::default() }
     }
 
-    /// Records the `result` of comparing the schema with one earlier version. A 4xx error becomes the reason why the
-    /// comparison stops early, and any other error is returned.
-    fn record_result(
-        &mut self,
-        version: u32,
-        result: Result<Vec<Incompatibilities>, PageError>,
-    ) -> Result<(), PageError> {
-        match result {
-            Ok(incompatibilities) => {
-                self.incompatibilities.extend(incompatibilities);
-                self.compared.push(version);
+    /// Takes over a judgment. `added` has the numbers of the versions in the order in which the judge got them.
+    fn record(&mut self, judgment: Judgment, added: &[u32]) {
+        self.order = judgment.upgrade_order(&ApprovedCauses::default()).0;
+        let may_be_more = !judgment.cut_comparisons.is_empty();
+        for (against, direction, described) in judgment.problems.iter().filter_map(describe_break) {
+            let against = added[against.position];
+            let all = &mut self.incompatibilities;
+            if all.last().is_none_or(|last| (last.against, last.direction) != (against, direction)) {
+                all.push(Incompatibilities { against, direction, first: Vec::new(), count: 0, may_be_more });
             }
-            Err(error) if error.status.is_client_error() => self.stop_reason = Some(error.message),
-            Err(error) => return Err(error),
-        }
-        Ok(())
-    }
-
-    fn add_losses_against_older_versions(&mut self, findings: ChangeFindings) {
-        self.is_drift_incomplete = findings.left_over.is_some();
-        for loss in findings.found.into_iter().filter_map(|finding| finding.loss) {
-            self.explainer.safety.regard_loss(&loss.cause, loss.direction);
-            if self.losses.len() < MOST_DESCRIBED && self.losses.iter().all(|known| known.cause.name != loss.cause.name)
-            {
-                self.losses.push(Explanation::new(loss.cause, loss.direction));
+            if let Some(last) = all.last_mut() {
+                last.count += 1;
+                last.first.extend((last.count <= MOST_DESCRIBED).then_some(described));
             }
         }
+        self.problems.extend(judgment.problems);
     }
 
-    /// Returns the schema changes that lose values of records and deserve a warning under a compatibility level. Values
-    /// lost when the new schema reads old records count at every level, since those records stay in the topic.
+    /// Returns the sentences about what is not judged.
+    pub(crate) fn omissions(&self) -> Vec<String> {
+        let sentence = |problem: &Problem| match problem {
+            Problem::LeftOut(why) | Problem::Unjudged(why, _) => Some(why.clone()),
+            _ => None,
+        };
+        self.problems.iter().filter_map(sentence).collect()
+    }
+
+    fn all_losses(&self) -> impl Iterator<Item = &Explanation> {
+        let losses = self.problems.iter().filter(|problem| matches!(problem, Problem::Loss(..)));
+        losses.filter_map(Problem::explained).map(|loss| &loss.explanation)
+    }
+
+    /// Returns the schema changes that lose values of records under a compatibility level. Values lost when the new
+    /// schema reads old records count at every level, since those records stay in the topic.
     pub(crate) fn losses(&self, level: Level) -> impl Iterator<Item = &Explanation> {
-        self.losses.iter().filter(move |loss| loss.direction == Direction::Backward || level.checks_forward())
+        self.all_losses().filter(move |loss| loss.direction == Direction::Backward || level.checks_forward())
     }
 
     /// Returns the first change that loses data in a direction which `level` checks. A rename without an alias counts
     /// at every level but NONE, and a Protobuf field number that was not reserved never counts.
     pub(crate) fn loss_despite(&self, level: Level) -> Option<&Explanation> {
-        self.losses.iter().find(|loss| match loss.cause.loss_kind() {
+        self.all_losses().find(|loss| match loss.cause.loss_kind() {
             Some(LossKind::NumberNotReserved) => false,
             Some(LossKind::RenamedWithoutAlias) => level != Level::None,
             _ => loss.direction.is_checked_by(level),
@@ -183,11 +178,7 @@ impl Comparison {
     /// Returns the order in which producers and consumers can safely upgrade. Returns `None` if it cannot name one,
     /// for example because not all relevant versions were compared.
     pub(crate) fn order(&self) -> Option<UpgradeOrder> {
-        if self.stop_reason.is_some() || self.is_drift_incomplete || self.compared.is_empty() {
-            None
-        } else {
-            self.explainer.safety.order()
-        }
+        self.order.filter(|_| !self.compared.is_empty() && self.omissions().is_empty())
     }
 
     pub(crate) fn verdict(&self, level: Level) -> LevelResult<'_> {
@@ -226,163 +217,141 @@ fn versions_to_read(versions: &[(u32, Availability)], selector: &VersionSelector
         .collect()
 }
 
-/// Builds a [`Comparison`], one earlier version at a time.
+fn start_judge<'a>(page: &'a Page<'_>, new: &'a Version, rules: CheckRules<'_>, level: Level) -> Judge<'a> {
+    let settings = page.ui_request.settings();
+    Judge::new(Change {
+        new,
+        level,
+        policy: rules.config.policy,
+        protobuf: settings.protobuf_rules,
+        effort: Effort::Bounded(settings.max_check_steps),
+        examples: &page.examples,
+    })
+}
+
+/// Shows the judge one earlier version at a time.
 struct VersionComparer<'a> {
     api: Api<'a>,
     request: ComparisonRequest<'a>,
-    /// The amount of work that the comparison may still spend on reading and checking versions.
+    level: Level,
+    /// The amount of work that parsing the versions may still take.
     budget: Budget,
-    /// The search for values that the new schema loses against older versions.
-    loss_review: ChangeReview<'a>,
-    /// The newest compared version that is not disabled. Only against it does the registry refuse misread values.
-    newest_live: Option<u32>,
+    judge: Judge<'a>,
+    /// The numbers of the versions that the judge has got.
+    added: Vec<u32>,
     comparison: Comparison,
 }
 
 impl<'a> VersionComparer<'a> {
-    fn new(page: &Page<'a>, request: ComparisonRequest<'a>) -> Self {
-        let policy = request.rules.config.policy;
-        let mut comparison = Comparison { explainer: Explainer::new(&page.examples), ..Comparison::default() };
-        comparison.explainer.set_policy(policy);
-
-        let budget = Budget::new(page.api.ui_request.settings().max_check_steps);
-        let loss_review =
-            ChangeReview::new(request.schema.parts(), Level::FullTransitive, policy, Checks::Drift, Budget::default());
-        Self { api: page.api, request, budget, loss_review, newest_live: None, comparison }
+    fn new(page: &'a Page<'_>, request: ComparisonRequest<'a>, level: Level) -> Self {
+        let budget = Budget::new(page.ui_request.settings().max_check_steps);
+        let judge = start_judge(page, request.schema, request.rules, level);
+        Self { api: page.api, request, level, budget, judge, added: Vec::new(), comparison: Comparison::default() }
     }
 
     /// Goes through the earlier versions, the newest first, and records each as skipped or compared. It stops once no
     /// older version can change the verdict. Returns the metadata of the newest version that it has read.
-    async fn compare_with_earlier_versions(&mut self, level: Level) -> Result<Option<Metadata>, PageError> {
+    async fn compare_with_earlier_versions(&mut self) -> Result<Option<Metadata>, PageError> {
         let ComparisonRequest { metadata, summary, previous_version, rules, .. } = self.request;
-        let mut selector = VersionSelector::new(level, rules.config.group_of(metadata), Reach::Verdict);
+        let mut selector = VersionSelector::new(self.level, rules.config.group_of(metadata), Reach::Records);
         let versions = earlier_versions(summary, previous_version);
         let mut reader = ReadAhead::new(self.api, &summary.subject, versions_to_read(&versions, &selector));
 
         let mut read_count = 0;
         let mut newest_metadata = None;
         for (version, availability) in versions {
-            let directions = self.comparison.undecided_directions();
-            if directions.is_empty() || selector.is_done() {
+            let may_decide = self.added.is_empty() || self.level.is_transitive();
+            if !(if may_decide { self.judge.needs_deciding() } else { self.judge.needs_records() }) {
                 break;
             }
             if let Some(reason) = selector.skips(availability) {
-                self.comparison.skipped.push((version, reason));
+                self.comparison.skipped.extend(may_decide.then_some((version, reason)));
                 continue;
             }
             if read_count == MAX_READ_VERSIONS {
-                self.comparison.stop_reason = Some(TOO_MANY_VERSIONS.to_owned());
+                self.stop_at(version, TOO_MANY_VERSIONS);
                 break;
             }
 
             // A version must be read to learn whether its metadata put it into another compatibility group.
             let stored = reader.take(version).await?;
             let stored_metadata = stored.content.properties();
-            if let Role::Skipped(reason) = selector.select(availability, stored_metadata.as_ref()) {
-                self.comparison.skipped.push((version, reason));
-            } else {
-                self.newest_live = self.newest_live.or((availability == Availability::Live).then_some(version));
-                let result = self.compare_with_version(&stored, &directions).await;
-                self.comparison.record_result(version, result)?;
-            }
-
+            let role = selector.select(availability, stored_metadata.as_ref());
             if read_count == 0 {
                 newest_metadata = stored_metadata;
             }
             read_count += 1;
+
+            let standing = match role {
+                Role::Decides => Standing::Decides,
+                Role::HasRecords => Standing::HasRecords,
+                Role::Skipped(reason) => {
+                    self.comparison.skipped.extend(may_decide.then_some((version, reason)));
+                    continue;
+                }
+            };
+            if let Err(error) = self.add(&stored, standing).await {
+                self.stop_at(version, &error.for_form()?.message);
+                break;
+            }
         }
         Ok(newest_metadata)
     }
 
-    /// Compares the new schema with one stored version, and returns an entry for each of the `directions` in which they
-    /// are incompatible.
-    async fn compare_with_version(
-        &mut self,
-        stored: &StoredVersion,
-        directions: &[Direction],
-    ) -> Result<Vec<Incompatibilities>, PageError> {
-        let mut incompatibilities = Vec::new();
-        if stored.content.schema_type != self.request.schema.schema.schema_type() {
-            for &direction in directions {
-                self.comparison.explainer.safety.harm(direction);
-                incompatibilities.push(schema_type_changed(stored.version, direction));
-            }
-            return Ok(incompatibilities);
-        }
+    async fn add(&mut self, stored: &StoredVersion, standing: Standing) -> Result<(), PageError> {
+        let version = Arc::new(self.api.parsed_within(&mut self.budget, stored).await?);
+        self.added.push(stored.version);
+        let earlier = Earlier { label: format!("Version {}", stored.version), version, standing };
+        self.judge.add(&earlier).map_err(PageError::unfit)?;
 
-        let old = self.api.parsed_within(&mut self.budget, stored).await?;
-        for &direction in directions {
-            incompatibilities.extend(self.compare_in_direction(&old, stored.version, direction)?);
-        }
-
-        self.loss_review.add(stored.version as usize, &old.schema);
-        self.comparison.latest.get_or_insert(old.schema);
-        Ok(incompatibilities)
+        self.comparison.compared.extend((standing == Standing::Decides).then_some(stored.version));
+        Ok(())
     }
 
-    /// Checks the new schema against `old` in one direction, and returns `None` if they are compatible. In either case
-    /// it records the lost values, and what the result means for the order in which clients can upgrade.
-    fn compare_in_direction(
-        &mut self,
-        old: &Version,
-        old_number: u32,
-        direction: Direction,
-    ) -> Result<Option<Incompatibilities>, PageError> {
-        let new = self.request.schema;
-        let policy = self.request.rules.config.policy;
-        let protobuf_rules = self.api.ui_request.settings().protobuf_rules;
-        let (reader, writer) = direction.arrange(&new.schema, &old.schema);
-        let differences =
-            compatibility_within(&mut self.budget, policy, protobuf_rules, reader, writer).map_err(PageError::unfit)?;
-
-        let explainer = &mut self.comparison.explainer;
-        let mut explained = explainer.explain(new, old, self.comparison.latest.as_ref(), direction, &differences);
-        explainer.safety.regard(direction, &explained);
-
-        if self.newest_live == Some(old_number) && !self.api.ui_request.settings().exact_confluent {
-            let found = explained.losses.iter().find_map(|loss| loss.cause.misreading.clone());
-            self.comparison.misreading = self.comparison.misreading.take().or(found);
+    /// Records that `version` and those before it are not compared.
+    fn stop_at(&mut self, version: u32, why: &str) {
+        let comparison = &mut self.comparison;
+        let why = why.trim_end_matches('.');
+        if comparison.compared.is_empty() {
+            comparison
+                .problems
+                .push(Problem::Unjudged(format!("Version {version} is not compared: {why}."), self.level));
+        } else {
+            comparison.problems.push(Problem::left_out(&format!("Version {version}"), &why));
         }
-
-        // All breaks are counted, but only the first ones get an example and a description.
-        let break_count = explained.breaks.len();
-        for explanations in [&mut explained.breaks, &mut explained.losses] {
-            explanations.truncate(MOST_DESCRIBED);
-            explainer.examples.illustrate(new, old, explanations);
+        if comparison.compared.is_empty() || self.level.is_transitive() {
+            comparison.stop_reason = comparison.omissions().pop();
         }
-        self.comparison.losses.append(&mut explained.losses);
-
-        if differences.is_empty() {
-            return Ok(None);
-        }
-        Ok(Some(Incompatibilities {
-            against: old_number,
-            direction,
-            first: explained.breaks.iter().map(describe_break).collect(),
-            count: break_count,
-            may_be_more: explained.is_cut,
-        }))
     }
 }
 
-fn schema_type_changed(against: u32, direction: Direction) -> Incompatibilities {
+fn misreading_of_latest(problem: &Problem) -> Option<String> {
+    let found = problem.explained().filter(|found| found.against.as_ref().is_some_and(|old| old.position == 0))?;
+    found.explanation.cause.misreading.clone()
+}
+
+/// Describes a problem that the level refuses, with its version and direction. Returns `None` for other problems.
+fn describe_break(problem: &Problem) -> Option<(&Against, Direction, Incompatibility)> {
+    if let Problem::OtherLanguage(against, direction) = problem {
+        let incompatibility = Incompatibility {
+            kind: "SCHEMA_TYPE_CHANGED",
+            place: "/".to_owned(),
+            description: vec!["The versions have different languages".to_owned()],
+            remedy: Some("Use a new subject for the other language.".to_owned()),
+            cause: None,
+        };
+        return Some((against, *direction, incompatibility));
+    }
+
+    let Problem::Break(found) = problem else { return None };
+    let Explanation { cause, direction, .. } = &found.explanation;
+    let path = cause.difference.as_ref().map_or("", |difference| &difference.path);
     let incompatibility = Incompatibility {
-        kind: "SCHEMA_TYPE_CHANGED",
-        place: "/".to_owned(),
-        description: vec!["The versions have different languages".to_owned()],
-        remedy: Some("Use a new subject for the other language.".to_owned()),
-        cause: None,
-    };
-    Incompatibilities { against, direction, first: vec![incompatibility], count: 1, may_be_more: false }
-}
-
-fn describe_break(explanation: &Explanation) -> Incompatibility {
-    let path = explanation.cause.difference.as_ref().map_or("", |difference| &difference.path);
-    Incompatibility {
-        kind: explanation.cause.kind,
-        place: cut::line(explanation.cause.field.as_deref().unwrap_or(path)).into(),
-        description: explanation.lines(),
+        kind: cause.kind,
+        place: cut::line(cause.field.as_deref().unwrap_or(path)).into(),
+        description: found.explanation.lines(),
         remedy: None,
-        cause: Some(explanation.cause.clone()),
-    }
+        cause: Some(cause.clone()),
+    };
+    Some((found.against.as_ref()?, *direction, incompatibility))
 }

@@ -61,6 +61,8 @@ pub struct TagRequest {
     pub rules_to_merge: Option<RuleSet>,
     /// The names of the rules to remove from the previous version's rule set.
     pub rules_to_remove: Option<Vec<String>>,
+    /// Whether the copy is registered as with [`RegisterOptions::force`]. It comes from the query.
+    pub force: bool,
 }
 
 /// A schema reference as a client has sent it. If one of its members is missing, the request fails with error 42201.

@@ -10,16 +10,17 @@ use crate::order::waves;
 use crate::origins::folder::{self, FolderIds, ReadSchema};
 use crate::version::{StoredVersion, VersionKey};
 use crate::{config, soundness};
+use registrar_api::RegisterSchemaResponse;
 use registrar_client::calls::{self, Setting};
 use registrar_client::view::{self, ConfigChange};
-use registrar_client::{Failure, RegistryClient, plain, without_quoted_schema};
+use registrar_client::{Call, Failure, RegistryClient, plain, without_quoted_schema};
 use registrar_formats::NamedText;
 use registrar_model::Level;
 use registrar_model::Subject;
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The schemas and configurations that were read from a folder for `apply`, which lets the registry assign the ids.
 pub struct SchemaFolder(Inventory);
@@ -72,10 +73,28 @@ pub struct PlannedSubject<'a> {
 pub struct PlannedVersion {
     /// The version's number in the folder.
     pub number: u32,
+    /// The version's file.
+    pub file: PathBuf,
     /// The body of the request that registers the version. Its references have the folder's version numbers.
     pub body: Value,
     /// The texts of all schemas that the version refers to.
     pub referenced: Vec<NamedText>,
+}
+
+/// The request that registers one version.
+type Registration = Call<RegisterSchemaResponse<'static>>;
+
+/// What the caller's review has decided about a planned version.
+#[derive(Clone, Copy)]
+pub enum Verdict {
+    /// The version may be registered, unless the registry calls it incompatible.
+    Passes,
+    /// The version would be refused, but its findings are approved.
+    Approved,
+    /// The version is incompatible.
+    Incompatible,
+    /// The version is refused for another reason.
+    Refused,
 }
 
 /// One run of `apply`, which plans and then writes what a folder of schemas has and a registry lacks.
@@ -162,7 +181,7 @@ impl<'a> FolderApply<'a> {
     /// `plan` that `can_review` accepts.
     pub async fn review<R>(
         &self,
-        review: impl AsyncFn(&RegistryClient, PlannedSubject<'_>) -> R,
+        review: impl AsyncFn(&RegistryClient, PlannedSubject<'_>) -> Result<R, Failure>,
     ) -> Result<Vec<R>, Failure> {
         let mut subjects = BTreeMap::<_, Vec<_>>::new();
         for key in self.missing().into_iter().flatten() {
@@ -170,15 +189,32 @@ impl<'a> FolderApply<'a> {
         }
         let version = |key: &VersionKey| PlannedVersion {
             number: key.number,
+            file: self.folder.files[key].clone(),
             body: json!(self.folder.versions[key].content),
             referenced: soundness::referenced_texts(self.folder, key),
         };
         let work = async |(subject, keys): (&Subject, Vec<&VersionKey>)| {
             let config = self.folder.setting(SettingKind::Config, subject);
             let versions = keys.into_iter().map(&version).collect();
-            Ok(review(&self.api.client, PlannedSubject { name: shown(subject), config, versions }).await)
+            review(&self.api.client, PlannedSubject { name: shown(subject), config, versions }).await
         };
         self.api.workers.each("reviewing", subjects, work).await
+    }
+
+    /// Brings the lines of `plan` into line with the `verdicts` of a review, which are by subject and version number.
+    pub fn record_verdicts(plan: &mut [Finding], verdicts: &BTreeMap<(String, u32), Verdict>) {
+        for step in plan {
+            let Some(number) = step.version else { continue };
+            let (kind, detail) = match verdicts.get(&(shown(&step.subject), number)) {
+                None | Some(Verdict::Passes) => continue,
+                Some(Verdict::Approved) => (FindingKind::Register, ", whose findings are accepted"),
+                Some(Verdict::Incompatible) => (FindingKind::Incompatible, ""),
+                Some(Verdict::Refused) => (FindingKind::Refused, ""),
+            };
+            if step.kind != kind {
+                (step.kind, step.message) = (kind, format!("v{number}{detail}"));
+            }
+        }
     }
 
     fn missing(&self) -> Vec<Vec<&VersionKey>> {
@@ -262,8 +298,10 @@ impl<'a> FolderApply<'a> {
         key: &VersionKey,
         reconfigured_scopes: &BTreeSet<&Subject>,
     ) -> Result<Option<Finding>, Failure> {
-        let plan_line =
-            |kind, detail: &str| Ok(Some(Finding::new(kind, &key.subject, format!("v{}{detail}", key.number))));
+        let plan_line = |kind, detail: &str| {
+            let line = Finding::new(kind, &key.subject, format!("v{}{detail}", key.number));
+            Ok(Some(Finding { version: Some(key.number), ..line }))
+        };
         let body = self.registration_body(key);
         if let Some(body) = &body
             && (self.look_up(key, body).await?.is_some() || self.find_in_history(key, body).await?)
@@ -342,13 +380,21 @@ impl<'a> FolderApply<'a> {
     }
 
     /// Writes the configurations of an `apply` plan to the registry, and then registers the missing versions. The plan
-    /// must have no refusals.
-    pub async fn write(&self, plan: &[Finding]) -> Result<(), Failure> {
+    /// must have no refusals. `registration` makes the request for a subject, a number in the folder and a body.
+    pub async fn write(
+        &self,
+        plan: &[Finding],
+        registration: impl AsyncFn(&str, u32, Value) -> Result<Registration, Failure>,
+    ) -> Result<(), Failure> {
         let configs = self.planned_configs(plan);
         let put =
             async |(scope, wanted)| self.api.change(calls::set(Setting::Config, scope, config::request(wanted))).await;
         self.api.workers.each("configuring", configs, put).await?;
-        self.api.workers.in_waves("registering", self.missing(), async |key| self.register(key).await).await.map(drop)
+        self.api
+            .workers
+            .in_waves("registering", self.missing(), async |key| self.register(key, &registration).await)
+            .await
+            .map(drop)
     }
 
     /// Returns the scopes that a plan configures, each with its new configuration.
@@ -357,11 +403,15 @@ impl<'a> FolderApply<'a> {
         scopes.filter_map(|scope| Some((scope, self.folder.setting(SettingKind::Config, scope)?))).collect()
     }
 
-    async fn register(&self, key: &VersionKey) -> Result<(), Failure> {
+    async fn register(
+        &self,
+        key: &VersionKey,
+        registration: &impl AsyncFn(&str, u32, Value) -> Result<Registration, Failure>,
+    ) -> Result<(), Failure> {
         let body = self
             .registration_body(key)
             .ok_or_else(|| self.api.fault(&format!("a target of {key} is not found after its registration")))?;
-        self.api.change(calls::register(shown(&key.subject), body.clone())).await?;
+        self.api.change(registration(&shown(&key.subject), key.number, body.clone()).await?).await?;
         // Most registries answer a registration with the id alone.
         let content = self.look_up(key, &body).await?.map(|stored| stored.content);
         let contract = content.map(|content| json!({"metadata": content.metadata, "ruleSet": content.rule_set}));

@@ -23,6 +23,9 @@ pub struct Finding {
     /// Whether the finding says that a timestamp or an author differs between the source and the target of an import.
     #[serde(skip)]
     pub(crate) is_about_history: bool,
+    /// The number in the folder of the version that a step of `apply` is about.
+    #[serde(skip)]
+    pub(crate) version: Option<u32>,
 }
 
 /// How much of an import a conflict keeps from being written.
@@ -43,6 +46,7 @@ impl Finding {
             message: message.into(),
             reach: ConflictScope::Import,
             is_about_history: false,
+            version: None,
         }
     }
 

@@ -8,6 +8,7 @@ use registrar_model::{ContextName, Subject};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 pub(crate) const IMPORT: &str = "IMPORT";
 pub(crate) const LEVEL: &str = "compatibilityLevel";
@@ -51,6 +52,8 @@ pub(crate) struct Caveat {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Inventory {
     pub(crate) versions: BTreeMap<VersionKey, StoredVersion>,
+    /// The file of each version, if a folder is read for `apply`.
+    pub(crate) files: BTreeMap<VersionKey, PathBuf>,
     pub(crate) settings: BTreeMap<SettingKey, Value>,
     /// The scopes whose configuration is not stored, but shows the level that the server has as a setting.
     pub(crate) with_server_level: BTreeSet<Subject>,

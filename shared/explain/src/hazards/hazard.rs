@@ -8,7 +8,7 @@ use registrar_formats::review::Site;
 /// encrypted.
 #[derive(Clone, Debug)]
 pub struct Hazard {
-    /// The kind of hazard, which decides whether it is a warning or a refusal.
+    /// The kind of hazard.
     pub kind: HazardKind,
     /// The full name of the affected field or type, or the path of a tag that matches no field. It is empty if the
     /// hazard concerns the whole schema.
@@ -75,12 +75,6 @@ impl HazardKind {
             Self::TypeInTwoVersions => "TYPE_IN_TWO_VERSIONS",
             Self::VersionsUnfindable => "VERSIONS_UNFINDABLE",
         }
-    }
-
-    /// Returns whether `push` and `lint` refuse a version with this kind of hazard, unless an `accept` entry in
-    /// `registrar.toml` approves it. Any other kind is a warning everywhere.
-    pub fn is_refusal(self) -> bool {
-        matches!(self, Self::EncryptionEnds | Self::EncryptionUnchecked)
     }
 }
 

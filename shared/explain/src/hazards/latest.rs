@@ -111,7 +111,12 @@ impl LatestChange {
         let new_contract = Contract::new(&schema, &[]).with_rules(&new.rules);
 
         let mut encryption_hazards = find_hazards(None, old_contract, new_contract);
-        encryption_hazards.retain(|hazard| hazard.kind.is_refusal() || hazard.kind == HazardKind::EncryptionAtRisk);
+        encryption_hazards.retain(|hazard| {
+            matches!(
+                hazard.kind,
+                HazardKind::EncryptionEnds | HazardKind::EncryptionUnchecked | HazardKind::EncryptionAtRisk
+            )
+        });
         let warning = encryption_hazards.first().map(|first| {
             let number = new.number;
             if first.kind == HazardKind::EncryptionUnchecked {

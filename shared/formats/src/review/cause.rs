@@ -97,6 +97,12 @@ impl Cause {
         if self.difference.is_some() { None } else { self.kind.parse().ok() }
     }
 
+    /// Whether this cause of [`LossKind::SymbolChanged`] is about a Protobuf field that gets another enum, and not about
+    /// a constant of one enum. Only the first needs a certain value in its example.
+    pub fn is_about_replaced_enum(&self) -> bool {
+        self.probe.value.is_some()
+    }
+
     /// Whether this cause explains a `TYPE_MISMATCH` or `MISSING_UNION_BRANCH` of Avro, or a `TYPE_CHANGED` of JSON
     /// Schema.
     pub fn is_type_change(&self) -> bool {

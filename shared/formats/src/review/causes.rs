@@ -29,6 +29,8 @@ pub struct Causes {
     /// Whether the old version, as the reader, lacks a new symbol of an enum that tolerates unknown symbols. That is no
     /// mistake, but it decides the order in which consumers and producers are upgraded.
     pub has_unknown_symbols: bool,
+    /// The limit that has ended the search for losses early, if one has.
+    pub exceeded: Option<Exceeded>,
 }
 
 /// Returns the schema changes behind the `differences` that a compatibility check has found in one direction, and the
@@ -78,7 +80,9 @@ impl PairAnalysis<'_> {
 
         // If a JSON Schema is incompatible, only `hidden_losses` looks for its losses.
         let is_refused_json = !differences.is_empty() && new_schema.schema_type() == SchemaType::Json;
-        if !is_refused_json && let Err(exceeded) = self.find_harms_in_history(latest, budget, &mut causes) {
+        let exceeded =
+            if is_refused_json { None } else { self.find_harms_in_history(latest, budget, &mut causes).err() };
+        if let Some(exceeded) = &exceeded {
             causes.push(Cause::undecided(&format!("it {exceeded}")));
         }
         let has_unknown_symbols = causes.iter().any(|cause| cause.loss_kind() == Some(LossKind::UnknownSymbol));
@@ -100,7 +104,7 @@ impl PairAnalysis<'_> {
             Some(kind) if kind.is_incompatibility() => differences.is_empty(),
             _ => !broken_sites.contains(&loss.site),
         });
-        Causes { breaks, losses, has_unknown_symbols }
+        Causes { breaks, losses, has_unknown_symbols, exceeded }
     }
 
     /// Returns the data losses that a report with the `reported` causes leaves out to stay short. A user who overrides

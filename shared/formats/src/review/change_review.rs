@@ -127,6 +127,11 @@ impl<'a> ChangeReview<'a> {
             && self.losses.as_mut().is_none_or(|search| search.needs_older(&mut self.budget))
     }
 
+    /// Returns how many lint violations and data losses the comparisons so far have found.
+    pub fn count(&self) -> usize {
+        self.lints.as_ref().map_or(0, |lints| lints.found.len()) + self.losses.as_ref().map_or(0, |all| all.found.len())
+    }
+
     /// Compares the new version with `old`, the next earlier one. It does nothing if `old` has another schema type, or
     /// if no further version can add a finding.
     pub fn add(&mut self, id: usize, old: &Schema) {

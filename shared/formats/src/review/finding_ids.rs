@@ -98,6 +98,11 @@ fn kind_in_protobuf(rule: LintRule) -> HarmKind {
         LintRule::DefaultChanged => HarmKind::Default,
         LintRule::OneofChanged => HarmKind::Oneof,
         LintRule::PackageChanged => HarmKind::Package,
-        _ => HarmKind::Type,
+        LintRule::CardinalityChanged
+        | LintRule::TypeChanged
+        | LintRule::RpcChanged
+        | LintRule::NoDefault
+        | LintRule::IneffectiveAttribute
+        | LintRule::RenameWithoutAlias => HarmKind::Type,
     }
 }

@@ -101,8 +101,8 @@ pub(crate) fn section_or_notice(section: Result<Markup, PageError>) -> Result<Ma
 pub(crate) fn badge(word: &str) -> Markup {
     let tone = match word {
         "enabled" | "active" | "compatible" | "passed" | "added" | "RUNNING" => "good",
-        "deprecated" | "retrying" | "undecided" | "changed" | "warning" | "WARN" | "PAUSED" | "IMPORT" | "READONLY"
-        | "READONLY_OVERRIDE" => "warn",
+        "deprecated" | "retrying" | "loses data" | "undecided" | "changed" | "warning" | "WARN" | "PAUSED"
+        | "IMPORT" | "READONLY" | "READONLY_OVERRIDE" => "warn",
         "deleted" | "stopped" | "feed off" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR"
         | "unauthorized" => "bad",
         _ => "plain",

@@ -29,7 +29,10 @@ pub(crate) fn row(
     is_in_force: bool,
 ) -> [Markup; 3] {
     let (verdict, reasons) = match comparison.verdict(level) {
-        LevelResult::Compatible => ("compatible", promise(page, subject, comparison, level)),
+        LevelResult::Compatible => {
+            let is_harmful = comparison.loss_despite(level).is_some();
+            (if is_harmful { "loses data" } else { "compatible" }, promise(page, subject, comparison, level))
+        }
         LevelResult::Misread(sentence) => ("incompatible", html! { samp { (cut::line(sentence)) } }),
         LevelResult::Undecided(reasons) => ("undecided", html! { samp { (cut::line(reasons)) } }),
         LevelResult::Incompatible(incompatibilities) => (
@@ -55,11 +58,6 @@ pub(crate) fn row(
             @if level != Level::None { (skipped(page, subject, comparison)) }
         },
     ]
-}
-
-/// Returns the CSS class for the notice that a schema would be accepted: `warn` if it loses data, and else `good`.
-pub(crate) fn tone_of_acceptance(loss: Option<&str>) -> &'static str {
-    if loss.is_some() { "warn" } else { "good" }
 }
 
 /// Renders the registry's warning, if any, that a schema can lose or misread values of records. It begins with

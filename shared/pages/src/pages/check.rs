@@ -25,12 +25,12 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     }
 
     match check_report::of(page, &posted, false).await {
-        Ok(Report { markup, next_step }) => {
-            let markup = html! { (markup) (share(&posted.address(page))) };
-            with_form(page, &posted, None, &Report { markup, next_step }).await
+        Ok(report) => {
+            let markup = html! { (report.markup) (share(&posted.address(page))) };
+            with_form(page, &posted, None, &Report { markup, ..report }).await
         }
         Err(error) => {
-            let report = Report { markup: invalid::excerpt(page, &posted).await?, next_step: NextStep::Check };
+            let report = Report { markup: invalid::excerpt(page, &posted).await?, ..Report::default() };
             with_form(page, &posted, Some(&error.for_form()?), &report).await
         }
     }
@@ -46,7 +46,7 @@ pub(crate) async fn with_form(
     let title = if page.name == PageName::Register { "Register a schema" } else { "Check a schema" };
     let target = target(page).await?;
     let alias = target.as_ref().filter(|target| page.fields.subject().is_ok_and(|asked| asked != **target));
-    let buttons = buttons(page, target.as_ref(), report.next_step).await?;
+    let buttons = buttons(page, target.as_ref(), report).await?;
     let form = posted.form(page, &imports::offers(page, posted).await?, &buttons);
     let has_verdict = error.is_some() || !report.markup.0.is_empty();
 
@@ -91,8 +91,9 @@ async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
 }
 
 /// Renders the button "Check", and the buttons "Register" and "Propose as a draft" if the visitor may do that in a
-/// subject that is not read-only. Only the button of the `next_step` stands out.
-async fn buttons(page: &Page<'_>, subject: Option<&Subject>, next_step: NextStep) -> Result<Markup, PageError> {
+/// subject that is not read-only. Only the button of the next step stands out.
+async fn buttons(page: &Page<'_>, subject: Option<&Subject>, report: &Report) -> Result<Markup, PageError> {
+    let next_step = report.next_step;
     let mut registers = subject.is_some_and(|subject| page.may_register(subject));
     let mut proposes = subject.is_some_and(|subject| page.may_propose(subject));
     if let Some(subject) = subject
@@ -105,6 +106,7 @@ async fn buttons(page: &Page<'_>, subject: Option<&Subject>, next_step: NextStep
     let stores_next = next_step == NextStep::Register && (registers || proposes);
     let checks_next = next_step != NextStep::ApplyFix && !stores_next;
     Ok(html! {
+        @if registers || proposes { (report.confirmation) }
         button.quiet[!checks_next] { "Check" }
         @if registers { button.quiet[!stores_next] formaction=(page.to(PageName::Register)) { "Register" } }
         @if proposes {

@@ -1,12 +1,11 @@
-//! Renders the result of checking a schema. The verdict is that of `POST /subjects/{subject}/validate`; the page adds
+//! Renders the result of checking a schema. The verdict is the registry's and the judge's together; the page adds
 //! reasons and remedies.
 
 use super::explained::Explained;
+use super::gate::{Harm, Judged};
 use super::posted::SchemaForm;
-use super::{difference, explained, invalid};
-use crate::api::answers::{Summary, Validation, Violation};
-use crate::api::{name_of, none_if_denied, none_if_not_found};
-
+use super::{explained, invalid};
+use crate::api::answers::{Validation, Violation};
 use crate::error::PageError;
 use crate::html::controls::table;
 use crate::html::cut::{self, TruncatedList};
@@ -18,12 +17,9 @@ use crate::outline;
 use crate::page::Page;
 use crate::type_names::Imported;
 use maud::{Markup, html};
-use registrar_client::calls;
 use registrar_explain::cause_first;
 use registrar_explain::violations::{other_errors, refusing};
 use registrar_formats::Strictness;
-use registrar_http::ErrorCode;
-use registrar_model::Subject;
 
 /// What the visitor should do next with the schema in the form. That step gets the page's main button.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -42,6 +38,8 @@ pub(crate) enum NextStep {
 pub(crate) struct Report {
     pub(crate) markup: Markup,
     pub(crate) next_step: NextStep,
+    /// The box that confirms the findings, which belongs in the form.
+    pub(crate) confirmation: Markup,
 }
 
 /// Validates the posted schema with the registry, and renders the verdict, its causes, the steps of the check and the
@@ -51,56 +49,38 @@ pub(crate) struct Report {
 /// out.
 pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -> Result<Report, PageError> {
     let Ok(subject) = page.fields.subject() else {
-        return Ok(Report { markup: only_parsed(page, posted).await?, next_step: NextStep::Check });
+        return Ok(Report { markup: only_parsed(page, posted).await?, ..Report::default() });
     };
-    let call =
-        calls::rules::validate(name_of(&subject), posted.body(page)?).flag("normalize", posted.normalizes(page).await?);
-    let (validation, loss) = page.api.through_alias().fetch_with_loss(call).await?;
-    let summary = none_if_denied(none_if_not_found(page.api.through_alias().summary(&subject).await))?.flatten();
+    let content = posted.content(page)?;
+    let mut judged = Judged::of(page, &subject, &content, posted.body(page)?, posted.normalizes(page).await?).await?;
 
-    // `details` removes the violations that it explains as lost values. The table of steps lists the rest.
-    let mut unexplained_violations = validation.violations.clone();
-    let Details { causes, changes } = if failed_to_parse(&validation) {
-        parse_error_details(page, posted, &validation, is_refused).await?
-    } else if let Some(summary) = &summary {
-        match details(page, posted, summary, &validation, &mut unexplained_violations).await {
-            Ok(details) => details,
-            Err(error) => {
-                // Nothing is explained after all, so the table must list every violation.
-                unexplained_violations.clone_from(&validation.violations);
-                Details { changes: section_or_notice(Err(error))?, ..Details::default() }
-            }
-        }
+    // `findings` removes the violations that it explains as lost values. The table of steps lists the rest.
+    let mut unexplained_violations = judged.validation.violations.clone();
+    let (causes, changes) = if judged.is_invalid() {
+        (parse_error(page, posted, &judged.validation, is_refused).await?, Markup::default())
     } else {
-        Details::default()
+        let causes = explained::findings(page, &mut judged, &mut unexplained_violations).await?;
+        (causes, section_or_notice(explained::changes_since_latest(page, &judged).await)?)
     };
 
-    // If the name is an alias, the summary has its target.
-    let target_subject = summary.as_ref().map_or(&subject, |summary| &summary.subject);
-    let content = if unexplained_violations.is_empty() { None } else { posted.content(page).ok() };
-    let lines = content.as_ref().map(|content| EditorLines::of(page, content)).unwrap_or_default();
+    let harm = judged.harm();
+    let lines =
+        if unexplained_violations.is_empty() { EditorLines::default() } else { EditorLines::of(page, &content) };
     let markup = html! {
-        @if !is_refused { (verdict(page, target_subject, &validation, loss.as_deref())) }
+        @if !is_refused { (verdict(page, &judged, harm)) }
         @if !causes.markup.0.is_empty() { (causes.markup) h2 { "Steps of the check" } }
-        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation, &unexplained_violations, &lines)))
+        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &judged, harm, &unexplained_violations, &lines)))
         (changes)
     };
 
     let next_step = if causes.offers_fix {
         NextStep::ApplyFix
-    } else if validation.is_valid && !is_refused {
+    } else if judged.validation.is_valid && harm != Harm::Refused && !is_refused {
         NextStep::Register
     } else {
         NextStep::Check
     };
-    Ok(Report { markup, next_step })
-}
-
-/// The parts of a check's report around its table of steps: the causes stand above it, and the changes below.
-#[derive(Default)]
-struct Details {
-    causes: Explained,
-    changes: Markup,
+    Ok(Report { markup, next_step, confirmation: judged.confirmation(page) })
 }
 
 async fn only_parsed(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, PageError> {
@@ -124,14 +104,14 @@ async fn only_parsed(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, Pag
     })
 }
 
-fn failed_to_parse(validation: &Validation) -> bool {
-    validation.error_code == Some(ErrorCode::InvalidSchema.number())
-}
-
-/// Renders the notice that says whether the registry would accept the schema. `loss` is its warning of lost data.
-fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Option<&str>) -> Markup {
+/// Renders the notice that says what a registration would do.
+fn verdict(page: &Page<'_>, judged: &Judged<'_>, harm: Harm) -> Markup {
+    let Judged { subject, validation, loss, .. } = judged;
+    if validation.is_valid && harm == Harm::Refused {
+        return html! { p.notice.bad role="status" { strong { "It would be refused" } ", unless you confirm the findings below." } };
+    }
     html! {
-        p.notice.(if validation.is_valid { verdicts::tone_of_acceptance(loss) } else { "bad" }) role="status" {
+        p.notice.(if validation.is_valid { harm.tone() } else { "bad" }) role="status" {
             @match (validation.is_valid, validation.is_new, validation.version) {
                 (false, ..) => {
                     strong { "It would be refused." }
@@ -152,7 +132,7 @@ fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Op
                     strong { "It would be accepted." }
                 }
             }
-            (verdicts::loss_warning(loss))
+            (verdicts::loss_warning(loss.as_deref()))
         }
     }
 }
@@ -162,11 +142,13 @@ fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Op
 /// shown as lost values.
 fn steps(
     page: &Page<'_>,
-    validation: &Validation,
+    judged: &Judged<'_>,
+    harm: Harm,
     unexplained_violations: &[Violation],
     lines: &EditorLines<'_>,
 ) -> Vec<[Markup; 3]> {
-    if failed_to_parse(validation) {
+    let validation = &judged.validation;
+    if judged.is_invalid() {
         let skipped = |name| step_row(name, "not checked", Markup::default());
         return vec![step_row("Parse", "failed", Markup::default()), skipped("Rules"), skipped("Compatibility")];
     }
@@ -188,7 +170,7 @@ fn steps(
     vec![
         step_row("Parse", "passed", Markup::default()),
         step_row("Rules", rules_result, list_violations(page, &validation.violations, unexplained_violations, lines)),
-        compatibility_row(page, validation),
+        compatibility_row(page, validation, harm),
     ]
 }
 
@@ -235,7 +217,7 @@ fn violation_paragraph(violation: &Violation, lines: &EditorLines<'_>) -> Markup
     }
 }
 
-fn compatibility_row(page: &Page<'_>, validation: &Validation) -> [Markup; 3] {
+fn compatibility_row(page: &Page<'_>, validation: &Validation, harm: Harm) -> [Markup; 3] {
     let mut errors = other_errors(validation).to_vec();
     errors.retain(|error| !registrar_client::quotes_old_schema(error));
     let messages = html! {
@@ -246,7 +228,10 @@ fn compatibility_row(page: &Page<'_>, validation: &Validation) -> [Markup; 3] {
     };
 
     match validation.is_compatible {
-        Some(true) => step_row("Compatibility", "passed", Markup::default()),
+        Some(true) if harm == Harm::None => step_row("Compatibility", "passed", Markup::default()),
+        Some(true) => {
+            step_row("Compatibility", "warning", html! { "The level accepts the schema, but see the findings." })
+        }
         Some(false) => step_row("Compatibility", "failed", messages),
         None => step_row("Compatibility", "not checked", Markup::default()),
     }
@@ -254,46 +239,17 @@ fn compatibility_row(page: &Page<'_>, validation: &Validation) -> [Markup; 3] {
 
 /// Renders why the posted schema does not parse, with an excerpt of its text. If `is_refused`, a failed registration
 /// has put the error message on the page already, so only the excerpt is rendered.
-async fn parse_error_details(
+async fn parse_error(
     page: &Page<'_>,
     posted: &SchemaForm,
     validation: &Validation,
     is_refused: bool,
-) -> Result<Details, PageError> {
+) -> Result<Explained, PageError> {
     let cause = cause_first(validation.message.clone().unwrap_or_default()).message;
     let excerpt = invalid::excerpt(page, posted).await?;
     let causes = html! {
         @if !is_refused { p.lead { samp { (cut::line(&cause)) } } }
         (excerpt)
     };
-    Ok(Details { causes: Explained { markup: causes, offers_fix: false }, ..Details::default() })
-}
-
-/// Renders how the posted schema differs from the subject's latest version, and what that breaks. A violation of a
-/// content rule that it explains as lost data is removed from `unexplained_violations`, so it is not shown twice.
-async fn details(
-    page: &Page<'_>,
-    posted: &SchemaForm,
-    summary: &Summary,
-    validation: &Validation,
-    unexplained_violations: &mut Vec<Violation>,
-) -> Result<Details, PageError> {
-    let (subject, Some(latest)) = (&summary.subject, summary.latest_version) else { return Ok(Details::default()) };
-    let content = posted.content(page)?;
-    let schema = page.api.comparable(subject.context(), &content).await?;
-    let (causes, affected) = if validation.is_compatible.is_some() && validation.is_new != Some(false) {
-        (
-            explained::changes(page, summary, &content, &schema, unexplained_violations).await?,
-            section_or_notice(explained::affected(page, subject, &schema).await)?,
-        )
-    } else {
-        Default::default()
-    };
-    let by_field = difference::by_field(page, &page.api.version(subject, latest).await?, &schema.schema).await?;
-    let changes = html! {
-        (affected)
-        h2 { "Changes since " (links::version(page, subject, latest)) }
-        (by_field)
-    };
-    Ok(Details { causes, changes })
+    Ok(Explained { markup: causes, offers_fix: false })
 }

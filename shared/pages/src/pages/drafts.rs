@@ -1,6 +1,7 @@
 //! The pages for drafts, which are schemas that wait for approval: the reviewer's list, a subject's list, and the page
 //! that approves or discards one (`docs/guides/versions.md`).
 
+use super::gate::{Harm, Judged, trial_body};
 use super::{difference, explained, register};
 use crate::address::{Address, PageName};
 use crate::api::answers::{Content, Draft};
@@ -102,8 +103,9 @@ async fn preview(page: &Page<'_>, listed: &Draft) -> Result<Markup, PageError> {
     let number = listed.draft.try_into().map_err(PageError::unfit)?;
     let draft: Draft = page.api.fetch(calls::drafts::get(name_of(subject), number)).await?;
     let content = content_of(&draft)?;
+    let judged_verdict = async { Ok(verdict(page, &judge(page, subject, content).await?).await) };
     Ok(html! {
-        (section_or_notice(verdict(page, subject, content).await)?)
+        (section_or_notice(judged_verdict.await)?)
         (section_or_notice(changed_fields(page, subject, content).await)?)
     })
 }
@@ -135,12 +137,19 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         && is_allowed(Action::RegisterSchema)
         && (!is_author || page.ui_request.settings().self_approval);
 
-    let changes = section_or_notice(changes(page, &subject, content).await)?;
-    let verdict = section_or_notice(verdict(page, &subject, content).await)?;
+    let mut confirmation = Markup::default();
+    let review = async {
+        let mut judged = judge(page, &subject, content).await?;
+        let findings = explained::findings(page, &mut judged, &mut Vec::new()).await?.markup;
+        let changes = section_or_notice(explained::changes_since_latest(page, &judged).await)?;
+        confirmation = judged.confirmation(page);
+        Ok(html! { (verdict(page, &judged).await) (findings) (changes) })
+    };
+    let review = section_or_notice(review.await)?;
     let buttons = html! {
         (hidden("subject", &subject))
         (hidden("draft", &number))
-        @if may_approve { button name="approve" value="true" { "Approve" } }
+        @if may_approve { (confirmation) button name="approve" value="true" { "Approve" } }
         @if is_allowed(Action::ChangeDrafts) { button.danger { "Discard" } }
     };
     let references = content.references_json();
@@ -151,8 +160,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         &format!("Draft for {subject}"),
         &html! {
             p { (byline(page, &subject, &draft)) ", for " (links::subject(page, &subject)) "." }
-            (verdict)
-            (changes)
+            (review)
             div.actions { (post(page, PageName::Draft, &buttons)) }
             h2 { "Text" }
             (code::schema(page, content))
@@ -166,28 +174,25 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     ))
 }
 
-/// Renders the notice that says whether the registry would accept a draft, from a dry run of its registration.
-async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Result<Markup, PageError> {
-    let body = json!({
-        "schemaType": content.schema_type.name(),
-        "schema": content.schema,
-        "references": content.references_json(),
-        "metadata": content.metadata,
-        "ruleSet": content.rule_set,
-        "pending": {"permittedWriter": true},
-    });
-    let (result, loss) = page.api.fetch_with_loss(calls::rules::validate(name_of(subject), body)).await?;
+async fn judge<'a>(page: &Page<'_>, subject: &Subject, content: &'a Content) -> Result<Judged<'a>, PageError> {
+    Box::pin(Judged::of(page, subject, content, trial_body(content), false)).await
+}
+
+/// Renders the notice that says what the approval of a draft would do.
+async fn verdict(page: &Page<'_>, judged: &Judged<'_>) -> Markup {
+    let Judged { subject, content, validation: result, loss, .. } = judged;
 
     // The registry treats a reference that the visitor may not read as missing.
     if !result.is_valid && has_unreadable_reference(page, subject, content).await {
-        return Ok(
-            html! { p.notice.warn { "This draft cannot be judged, because you may not read all its references." } },
-        );
+        return html! { p.notice.warn { "This draft cannot be judged, because you may not read all its references." } };
     }
 
-    Ok(html! {
-        @if result.is_valid {
-            p.notice.(verdicts::tone_of_acceptance(loss.as_deref())) {
+    let harm = judged.harm();
+    html! {
+        @if result.is_valid && harm == Harm::Refused {
+            p.notice.bad { "This draft is refused, unless its approver confirms the findings." (verdicts::loss_warning(loss.as_deref())) }
+        } @else if result.is_valid {
+            p.notice.(harm.tone()) {
                 "The registry would accept this draft."
                 (verdicts::loss_warning(loss.as_deref()))
             }
@@ -199,7 +204,7 @@ async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
                 samp { (cut::line(&result.errors.join("; "))) }
             }
         }
-    })
+    }
 }
 
 async fn has_unreadable_reference(page: &Page<'_>, subject: &Subject, content: &Content) -> bool {
@@ -207,31 +212,18 @@ async fn has_unreadable_reference(page: &Page<'_>, subject: &Subject, content: &
     referenced_texts.is_err_and(|error| error.status == http::StatusCode::FORBIDDEN)
 }
 
-async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Result<Markup, PageError> {
-    let Some(summary) = none_if_not_found(page.api.summary(subject).await)? else { return Ok(Markup::default()) };
-    let Some(latest) = summary.latest_version else { return Ok(Markup::default()) };
-    let schema = page.api.comparable(subject.context(), content).await?;
-    let changes = difference::by_field(page, &page.api.version(subject, latest).await?, &schema.schema).await?;
-    Ok(html! {
-        (section_or_notice(explained::changes(page, &summary, content, &schema, &mut Vec::new()).await.map(|explained| explained.markup))?)
-        (section_or_notice(explained::affected(page, subject, &schema).await)?)
-        h2 { "Changes since " (links::version(page, subject, latest)) }
-        (changes)
-    })
+async fn approve(page: &Page<'_>, subject: &Subject, number: u32) -> PageResult {
+    let draft: Draft = page.api.fetch(calls::drafts::get(name_of(subject), number)).await?;
+    let cleared = judge(page, subject, content_of(&draft)?).await?.cleared(page)?;
+    let call = cleared.draft_approval(&name_of(subject), number);
+    register::make_version(page, page.api, subject, call, SuccessNotice::Registered).await
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let number = page.fields.needed("draft")?;
     let done = if page.fields.flag("approve") {
-        register::make_version(
-            page,
-            page.api,
-            &subject,
-            calls::drafts::approve(name_of(&subject), number),
-            SuccessNotice::Registered,
-        )
-        .await
+        approve(page, &subject, number).await
     } else {
         let discarded = page.api.change(calls::drafts::discard(name_of(&subject), number)).await;
         discarded.map(|()| SuccessNotice::Discarded.at(page.to_subject(&subject)))

@@ -1,24 +1,24 @@
 //! Renders what a new schema would break in a subject, how to fix that, and who is affected. It is used for checks,
 //! drafts and refused requests.
 
+use super::assessment::{Assessment, Candidate};
 use super::difference;
+use super::gate::Judged;
 use super::posted::SchemaForm;
 use crate::api::answers::{Content, Summary, Violation};
 use crate::api::name_of;
-use crate::comparison::{CheckRules, Comparison, ComparisonRequest, Incompatibilities, LevelResult};
+use crate::comparison::{Comparison, ComparisonRequest, Incompatibilities, LevelResult};
 use crate::error::PageError;
 use crate::html::cut::TruncatedList;
 use crate::html::editor::EditorLines;
 use crate::html::notice::section_or_notice;
-use crate::html::{changes, code, cut, diff, verdicts};
+use crate::html::{changes, code, cut, diff, links, verdicts};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_api::SchemaReference;
 use registrar_client::calls;
-use registrar_client::view::ScopeConfig;
-use registrar_explain::hazards::{
-    Contract, InheritedRules, Rules, encryption_note, find_hazards, find_newly_encrypted, find_unfindable,
-};
+use registrar_explain::hazards::encryption_note;
+use registrar_explain::judge::Problem;
 use registrar_explain::violations::checks_for;
 use registrar_explain::{
     Advice, Fix, FixCaveat, Rename, SettingPlace, SettingSources, Suggestions, Version, affected, for_caller,
@@ -28,7 +28,7 @@ use registrar_formats::Budget;
 use registrar_formats::review::Cause;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, SchemaType, Subject};
-use serde_json::{Value, json};
+use serde_json::json;
 
 /// The work limit for reading the earlier versions against which a suggested fix is checked. Its unit is the step, in
 /// which compatibility checks count their work. There is a limit because all those versions are in memory at once.
@@ -43,47 +43,62 @@ pub(super) struct Explained {
     pub(super) offers_fix: bool,
 }
 
-/// Renders why the subject's level refuses a new schema, which values it loses, other warnings, and a suggested fix.
-/// The violations of content rules that it shows as lost values are removed from `violations`. Reserved fields are left
-/// to the registry's messages.
-pub(super) async fn changes(
+/// Renders what `judged` has found, or why nothing could be compared.
+pub(super) async fn findings(
     page: &Page<'_>,
-    summary: &Summary,
-    content: &Content,
-    schema: &Version,
+    judged: &mut Judged<'_>,
     violations: &mut Vec<Violation>,
 ) -> Result<Explained, PageError> {
-    let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
-    let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
-    let hazards = section_or_notice(hazards(page, summary, content, schema, &config).await)?;
-    let (Some(level), Some(&previous_version)) = (rules.config.level, summary.versions.last()) else {
-        return Ok(Explained { markup: hazards, offers_fix: false });
-    };
-
-    // Only versions of one compatibility group are compared. The new one inherits its group unless it names one.
-    let mut metadata = None;
-    if rules.config.group_property.is_some() {
-        let latest = page.api.version(&summary.subject, summary.latest_version.unwrap_or(previous_version)).await?;
-        metadata = rules_after(&latest.content, content, &config)?.metadata;
+    match &mut judged.assessed {
+        None => Ok(Explained::default()),
+        Some(Err(error)) => Ok(Explained {
+            markup: section(page, "Not judged", std::slice::from_ref(&error.message)),
+            offers_fix: false,
+        }),
+        Some(Ok((schema, assessment))) => {
+            let new = Candidate {
+                subject: &judged.subject,
+                summary: judged.summary.as_ref(),
+                content: judged.content,
+                schema,
+            };
+            changes(page, new, assessment, violations).await
+        }
     }
+}
 
-    let request = ComparisonRequest { schema, metadata: metadata.as_ref(), summary, previous_version, rules };
-    let mut comparison = Comparison::of(page, request, level).await?;
-    let advice = find_advice(page, request, level, content, &comparison).await?;
-    comparison.name_remedies(&advice);
+/// Renders why the subject's level refuses a new schema, which values it loses, other warnings, and a suggested fix.
+/// The violations of content rules that it shows as lost values are removed from `violations`.
+pub(super) async fn changes(
+    page: &Page<'_>,
+    new: Candidate<'_>,
+    assessment: &mut Assessment,
+    violations: &mut Vec<Violation>,
+) -> Result<Explained, PageError> {
+    let (content, level) = (new.content, assessment.level);
+    let mut advice = Suggestions::default();
+    if let Some(request) = assessment.request(page, new) {
+        // The findings must be shown even without advice, because the visitor may confirm them.
+        advice = match find_advice(page, request, level, content, &assessment.comparison).await {
+            Err(error) => Suggestions { ways_out: vec![Advice::Note(error.for_form()?.message)], ..advice },
+            Ok(advice) => advice,
+        };
+    }
+    assessment.comparison.name_remedies(&advice);
+    let comparison = &assessment.comparison;
     let alternatives = advice.alternatives();
 
     let lines = EditorLines::of(page, content);
     let fix_button = advice.fix().and_then(|fix| SchemaForm::fixed(page, content, &fix.schema).fix_button(page));
 
     let markup = html! {
-        @if let LevelResult::Incompatible(incompatibilities) = comparison.verdict(level) {
+        @if let (LevelResult::Incompatible(incompatibilities), Some(summary)) = (comparison.verdict(level), new.summary) {
             h2 { "Why " (level.name()) " refuses it" }
             (changes::incompatibilities(page, &summary.subject, &incompatibilities, &lines))
             (omissions(summary, level, content, &incompatibilities))
         }
-        (losses(page, &comparison, level, violations, &lines))
-        (hazards)
+        (losses(page, comparison, level, violations, &lines))
+        (hazards(page, assessment))
         @if let Some(fix) = advice.fix() { (suggested(page, content, fix, fix_button.as_ref())) }
         @if !alternatives.is_empty() {
             h2 { "What else you can do" }
@@ -151,8 +166,9 @@ pub(super) fn losses(
         }
         losses.push((lines, &loss.cause));
     }
-    if losses.is_empty() && !comparison.is_drift_incomplete {
-        return Markup::default();
+    let not_judged = section(page, "Not judged", &comparison.omissions());
+    if losses.is_empty() {
+        return not_judged;
     }
 
     let render = |(lines, cause): &(Vec<String>, &Cause)| {
@@ -167,56 +183,42 @@ pub(super) fn losses(
         h2 { "Values that are lost" }
         (shown)
         (shown.note("losses", "The command registrar check lists more."))
-        @if comparison.is_drift_incomplete { p { "This page cannot search all older versions for losses; run registrar check." } }
+        (not_judged)
     }
 }
 
-fn rules_of(content: &Content) -> Result<Rules, PageError> {
-    Rules::from_json(&json!({"metadata": content.metadata, "ruleSet": content.rule_set})).map_err(PageError::unfit)
+/// Renders the tags and rules that do not fit a new schema, and the risks for its topic.
+fn hazards(page: &Page<'_>, assessment: &Assessment) -> Markup {
+    let (mut exposures, mut warnings) = (Vec::new(), Vec::new());
+    for hazard in &assessment.hazards {
+        let refuses = Problem::from(hazard.clone()).severity().refuses();
+        if refuses { &mut exposures } else { &mut warnings }.push(hazard.message.clone());
+    }
+    html! {
+        (section(page, "Encryption that ends", &exposures))
+        (section(page, "Warnings", &warnings))
+        (section(page, "What producers need", encryption_note(&assessment.newly_encrypted).as_slice()))
+    }
 }
 
-/// Returns the metadata and rules that a registration of `new` would store, including what it inherits from the
-/// `latest` version and the subject's `config`.
-fn rules_after(latest: &Content, new: &Content, config: &Value) -> Result<Rules, PageError> {
-    rules_of(new)?.effective(Some(&rules_of(latest)?), &ScopeConfig::of(config)).map_err(PageError::unfit)
-}
+/// Renders who is affected by a new schema, and how it differs from the latest version, if the subject has one.
+pub(super) async fn changes_since_latest(page: &Page<'_>, judged: &Judged<'_>) -> Result<Markup, PageError> {
+    let (subject, latest) = (&judged.subject, judged.latest_version());
+    if latest == 0 {
+        return Ok(Markup::default());
+    }
 
-/// Renders the warnings about a new schema: tags and rules that do not fit it, and the risks for its topic.
-async fn hazards(
-    page: &Page<'_>,
-    summary: &Summary,
-    content: &Content,
-    schema: &Version,
-    config: &Value,
-) -> Result<Markup, PageError> {
-    let Some(latest) = summary.latest_version else { return Ok(Markup::default()) };
-    let subject = &summary.subject;
-    let latest = page.api.version(subject, latest).await?;
-    let old_schema = page.api.comparable(subject.context(), &latest.content).await?;
-    let old_rules = rules_of(&latest.content)?;
-    let new_rules = rules_after(&latest.content, content, config)?;
-    let old = Contract::from(&old_schema).with_rules(&old_rules);
-    let new = Contract::from(schema).with_rules(&new_rules);
-    page.ui_request.admit(usize::MAX).await;
-    let mut hazards = find_hazards(Some(subject.name()), Some(old), new);
-    let note = Vec::from_iter(encryption_note(&find_newly_encrypted(Some(old), new)));
-
-    let config = &ScopeConfig::of(config);
-    let before = InheritedRules::new(&old_rules, config).map_err(PageError::unfit)?;
-    let after = InheritedRules::new(&new_rules, config).map_err(PageError::unfit)?.of_next_version(false);
-    // A long history can exceed the limits of a page, which must not hide the other warnings.
-    let unfindable = Box::pin(find_unfindable(&page.api, subject, &before, &after, Some(&schema.schema))).await;
-    let unchecked = section_or_notice(unfindable.map(|hazard| {
-        hazards.extend(hazard);
-        Markup::default()
-    }))?;
-
-    let lines: Vec<_> = hazards.into_iter().map(|hazard| hazard.message).collect();
-    Ok(html! { (section(page, "Warnings", &lines)) (unchecked) (section(page, "What producers need", &note)) })
-}
-
-pub(super) async fn affected(page: &Page<'_>, subject: &Subject, schema: &Version) -> Result<Markup, PageError> {
-    Ok(section(page, "Who is affected", &affected::by_change(&page.api, subject, &schema.schema).await?))
+    let schema = page.api.comparable(subject.context(), judged.content).await?.schema;
+    let mut affected = Markup::default();
+    if judged.assessed.is_some() {
+        let lines = affected::by_change(&page.api, subject, &schema).await;
+        affected = section_or_notice(lines.map(|lines| section(page, "Who is affected", &lines)))?;
+    }
+    Ok(html! {
+        (affected)
+        h2 { "Changes since " (links::version(page, subject, latest)) }
+        (difference::by_field(page, &page.api.version(subject, latest).await?, &schema).await?)
+    })
 }
 
 fn section(page: &Page<'_>, title: &str, lines: &[String]) -> Markup {

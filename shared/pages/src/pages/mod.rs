@@ -2,6 +2,7 @@
 
 pub(crate) mod api;
 pub(crate) mod api_shapes;
+mod assessment;
 pub(crate) mod audit;
 pub(crate) mod check;
 pub(crate) mod check_report;
@@ -13,6 +14,7 @@ pub(crate) mod download;
 pub(crate) mod drafts;
 mod explained;
 pub(crate) mod exporters;
+mod gate;
 mod history;
 mod importers;
 mod imports;

@@ -1,6 +1,7 @@
 //! The page that lists a subject's recently refused registrations and lookups, and explains one of them, by default the
 //! newest.
 
+use super::assessment::{Assessment, Candidate};
 use super::explained;
 use crate::address::{Address, PageName};
 use crate::api::answers::Content;
@@ -124,7 +125,8 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
 
         let schema = page.api.comparable(subject.context(), &content).await?;
         let summary = page.api.through_alias().summary(subject).await?;
-        Ok(explained::changes(page, &summary, &content, &schema, &mut Vec::new()).await?.markup)
+        let new = Candidate { subject: &summary.subject, summary: Some(&summary), content: &content, schema: &schema };
+        Ok(explained::changes(page, new, &mut Assessment::of(page, new).await?, &mut Vec::new()).await?.markup)
     };
 
     Ok(html! {

@@ -1,5 +1,6 @@
-//! Registers the schema that the user has submitted in the form of the `check` page.
+//! Judges and registers the schema that the user has submitted in the form of the `check` page.
 
+use super::gate::{Judged, trial_body};
 use super::posted::SchemaForm;
 use super::{check, check_report};
 use crate::address::PageName;
@@ -7,8 +8,9 @@ use crate::api::answers::Draft;
 use crate::api::{Api, name_of};
 use crate::html::notice::SuccessNotice;
 use crate::page::{Page, PageResult};
+use http::StatusCode;
 use registrar_api::RegisterSchemaResponse;
-use registrar_client::{Call, calls};
+use registrar_client::Call;
 use registrar_model::Subject;
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
@@ -19,19 +21,30 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     };
     // The refusal is shown in any case. The report only adds to it.
     let report = check_report::of(page, &posted, true).await.ok();
-    let report = if error.code.is_some() && !error.is_denial() { report } else { None };
+    let report = if (error.code.is_some() || error.status == StatusCode::CONFLICT) && !error.is_denial() {
+        report
+    } else {
+        None
+    };
     check::with_form(page, &posted, Some(&error), &report.unwrap_or_default()).await
 }
 
 async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
     let subject = page.fields.subject()?;
-    let body = posted.body(page)?;
+    let (body, content, normalize) = (posted.body(page)?, posted.content(page)?, posted.normalizes(page).await?);
+    let judged = Judged::of(page, &subject, &content, trial_body(&content), normalize).await?;
+    let cleared = judged.cleared(page)?;
     if page.fields.flag("draft") {
-        let draft: Draft = page.api.through_alias().fetch(calls::drafts::create(name_of(&subject), body)).await?;
+        let call = cleared.proposal(&name_of(&subject), body);
+        let draft: Draft = page.api.through_alias().fetch(call).await?;
         return Ok(SuccessNotice::Proposed
             .at(page.to(PageName::Draft).with("subject", &draft.subject).with("draft", draft.draft)));
     }
-    let call = calls::register(name_of(&subject), body).flag("normalize", posted.normalizes(page).await?);
+
+    // A confirmation holds only on top of the version that was compared.
+    let compared = cleared.is_forced().then(|| judged.latest_version());
+    let call =
+        cleared.registration(&name_of(&subject), body).flag("normalize", normalize).with_each("ifLatest", compared);
     let notice =
         if posted.has_comments() { SuccessNotice::RegisteredWithoutComments } else { SuccessNotice::Registered };
     make_version(page, page.api.through_alias(), &subject, call, notice).await

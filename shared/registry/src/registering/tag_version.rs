@@ -63,7 +63,8 @@ impl Registry {
             incoming = incoming.tagged(&request.tags.edits())?;
         }
         let prepared = PreparedSchema { incoming, head_revision: Some(head.revision), normalize: Normalize::Never };
-        Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), retry_state)).await
+        let options = RegisterOptions { force: request.force, ..RegisterOptions::default() };
+        Box::pin(self.register_prepared(subject, &prepared, &copy, &options, retry_state)).await
     }
 
     /// Returns the rule set of the new version: the one in the request, or the previous version's with the requested

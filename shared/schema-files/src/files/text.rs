@@ -18,6 +18,7 @@ use std::collections::{HashMap, HashSet};
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+use std::sync::Arc;
 
 thread_local! {
     /// A cache of parsed Protobuf files. A command meets most texts many times: as imports, and in each revision.
@@ -65,6 +66,8 @@ pub struct LinkedSchema {
     pub(crate) imports: Rc<[Import]>,
     /// A cache of the parsed schema with its imports, which only Protobuf uses.
     protobuf: Rc<OnceCell<Result<ProtobufSchema, SchemaError>>>,
+    /// A cache of the schema as an earlier version, which may be compared with many later ones.
+    compared: Rc<OnceCell<Arc<Version>>>,
     /// The schema's direct references with their subjects and versions, if they point to registered schemas.
     pub(crate) registered: Vec<SchemaReference<'static>>,
 }
@@ -174,7 +177,7 @@ impl SchemaText {
 
 impl LinkedSchema {
     pub(crate) fn new(own: Rc<SchemaText>, imports: Vec<Import>) -> Self {
-        Self { own, imports: imports.into(), protobuf: Rc::default(), registered: Vec::new() }
+        Self { own, imports: imports.into(), protobuf: Rc::default(), compared: Rc::default(), registered: Vec::new() }
     }
 
     /// Returns a schema whose imports come from a registry. `registered` has its references, and `texts` has the
@@ -261,6 +264,15 @@ impl LinkedSchema {
     /// Protobuf schema already contains its imports, so their texts are not copied.
     pub(crate) fn version(&self, parsed: Schema) -> Version {
         Version::new(parsed, if self.own.schema_type == SchemaType::Protobuf { Vec::new() } else { self.references() })
+    }
+
+    /// Parses the schema for comparisons in which it is the earlier version. The result is cached.
+    pub(crate) fn as_earlier(&self) -> Result<Arc<Version>, Failure> {
+        if let Some(known) = self.compared.get() {
+            return Ok(Arc::clone(known));
+        }
+        let version = Arc::new(self.version(self.parsed()?));
+        Ok(Arc::clone(self.compared.get_or_init(|| version)))
     }
 
     pub(crate) fn read(&self, strictness: Strictness) -> Result<Schema, InvalidText> {

@@ -5,8 +5,11 @@ use crate::files::tree::read_any;
 use crate::project::config::toml_text::{self, RuleText};
 use crate::project::graph::{ImportGraph, SchemaNode};
 use crate::project::versions::FileVersion;
-use crate::review::is_compatible;
+use crate::review::{History, Review, is_compatible};
 use glob::Pattern;
+use registrar_client::Silent;
+use registrar_explain::ExampleSearch;
+use registrar_explain::judge::Effort;
 use registrar_model::{Level, Policy, SchemaType};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -144,10 +147,11 @@ impl VersionRules {
     }
 }
 
-/// The settings that let `push` register a repository's existing numbered versions, although some break compatibility.
+/// The settings that let `push` register a repository's existing numbered versions, although some break compatibility
+/// or lose values.
 pub(super) struct PastBreaks {
     pub(super) needs_lenient: bool,
-    /// The TOML text of the `accept` entry that approves each incompatible version file, by the file's label.
+    /// The TOML text of the `accept` entry that approves each refused version file, by the file's label.
     pub(super) accepted: BTreeMap<String, String>,
 }
 
@@ -162,16 +166,28 @@ impl PastBreaks {
                     .any(|old| !is_compatible(&unit.schema, old, Level::Backward, policy))
         };
         let is_mostly_open = 2 * versions.iter().filter(|unit| is_open_json(unit)).count() > versions.len();
-        let mut broken: Vec<_> = versions.into_iter().filter(|unit| breaks(unit, Policy::Strict)).collect();
-        let count = broken.len();
-        if is_mostly_open {
-            broken.retain(|unit| breaks(unit, Policy::Lenient));
-        }
+        let needs_lenient = is_mostly_open
+            && versions.iter().any(|unit| breaks(unit, Policy::Strict) && !breaks(unit, Policy::Lenient));
+
+        let policy = if needs_lenient { Policy::Lenient } else { Policy::Strict };
+        let review = Review {
+            policy: Some(policy),
+            effort: Effort::Problems,
+            examples: ExampleSearch::none(),
+            ..Review::new(&Silent)
+        };
+        let is_refused = |unit: &&SchemaNode| {
+            let mut history = History::new(unit.schema.clone(), Vec::new());
+            history.add_earlier_files(&graph.earlier_of_major(unit, true), false);
+            review.refuses(&history)
+        };
+        let broken: Vec<_> = versions.into_iter().filter(is_refused).collect();
+
         let entry = |unit: &&SchemaNode| {
             let entry = unit.settings.accept_entry(None, &unit.schema)?.with_reason("It existed before registrar init");
             Some((unit.schema.own.label.clone(), entry))
         };
-        Self { needs_lenient: broken.len() < count, accepted: broken.iter().filter_map(entry).collect() }
+        Self { needs_lenient, accepted: broken.iter().filter_map(entry).collect() }
     }
 
     pub(super) fn to_text(&self) -> String {

@@ -17,7 +17,7 @@ use crate::files::text::LinkedSchema;
 use crate::files::tree::relative;
 use crate::project::graph::SchemaNode;
 use crate::review::compare_spelling;
-use crate::review::own_text::has_own_text_of;
+use crate::review::history::own_text::has_own_text_of;
 use crate::review::registered::{self, HistoryDepth};
 use registrar_client::Failure;
 use registrar_formats::json_text::indented;

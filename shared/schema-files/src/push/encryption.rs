@@ -2,6 +2,7 @@
 //! encrypted fields.
 
 use super::foreign_rules::ForeignRuleSearch;
+use super::step::ReadBack;
 use super::{Action, Push, Step};
 use crate::project::config::Project;
 use crate::project::graph::SchemaNode;
@@ -97,7 +98,7 @@ impl Push<'_> {
                 foreign: &foreign,
             });
             unapplied.add_file(&unit.schema, &unit.settings, place)?;
-            if keeps_latest && step.version == step.latest {
+            if keeps_latest && step.version() == step.latest() {
                 self.warn_of_ignored_tags(step);
             }
         }
@@ -139,7 +140,7 @@ impl Push<'_> {
     /// configuration. Returns `None` if that would make an older schema the latest, or if the file is refused.
     fn register_command(&self, step: &Step) -> Option<Command> {
         let unit = &self.graph.units[step.unit];
-        let is_earlier_in_series = unit.settings.version.is_some() && step.version != step.latest;
+        let is_earlier_in_series = unit.settings.version.is_some() && step.version() != step.latest();
         if is_earlier_in_series || matches!(step.action, Action::Older | Action::Refused) {
             return None;
         }
@@ -244,7 +245,7 @@ impl Push<'_> {
     /// Prints a note with the fields that the stored versions newly encrypt. It is also printed after a push that has
     /// failed half way, because the next one finds these fields encrypted already.
     pub(super) fn note_stored_encryption(&self, plan: &[Step]) {
-        if let Some(note) = self.note_on(plan, |step| step.is_read_back) {
+        if let Some(note) = self.note_on(plan, |step| matches!(step.read_back, ReadBack::Confirmed)) {
             self.options.reporter.note(&note);
         }
     }

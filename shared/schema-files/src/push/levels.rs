@@ -2,7 +2,7 @@
 
 use super::{Push, Step};
 use crate::project::graph::SchemaNode;
-use crate::review::{ConfiguredSubject, consequence_of_violation, violation_warning};
+use crate::review::{SubjectState, consequence_of_violation, violation_warning};
 use registrar_client::Failure;
 use registrar_client::view::ScopeConfig;
 use registrar_model::Level;
@@ -14,7 +14,7 @@ impl Push<'_> {
         &self,
         unit: &SchemaNode,
         subject: &str,
-        config: Result<ScopeConfig, Failure>,
+        config: Result<&ScopeConfig, Failure>,
     ) -> Result<Option<Level>, Failure> {
         if let Some(wanted) = unit.settings.level {
             return Ok((config?.checks().level != Some(wanted)).then_some(wanted));
@@ -61,7 +61,7 @@ impl Push<'_> {
 
     /// Warns if a step makes a subject's level stricter than `old`, while its latest version already violates the new
     /// level. A new version needs no such warning, since it is checked by the new level.
-    pub(super) async fn warn_of_violated_level(&self, step: &Step, old: Option<Level>) {
+    pub(super) async fn warn_of_violated_level(&self, step: &Step, state: &SubjectState, old: Option<Level>) {
         let Some(new) = step.level.and_then(Level::parse) else { return };
         if !step.is_change() || step.adds_version() || old.is_some_and(|old| old.checks_all_of(new)) {
             return;
@@ -69,9 +69,7 @@ impl Push<'_> {
 
         let subject = &step.subject;
         let settings = &self.graph.units[step.unit].settings;
-        match async { ConfiguredSubject::read(self.client, subject, settings).await?.is_violated_by_latest().await }
-            .await
-        {
+        match state.is_violated_by_latest(self.client, settings).await {
             Ok(false) => {}
             Ok(true) => {
                 let of_many = format!(

@@ -7,8 +7,8 @@ mod defaults;
 mod dry_run;
 mod encryption;
 mod explicit_references;
-mod forcing;
 mod foreign_rules;
+mod judging;
 mod levels;
 mod named_files;
 mod pending;
@@ -27,16 +27,17 @@ mod writing;
 
 pub use explicit_references::GivenReference;
 pub use plan::{Plan, PlanError, StepCounts};
-pub use single::Submission;
+pub use single::{JudgedSubmission, Submission};
 pub use status::{FileStatus, FoundVersion};
 pub use step::{Action, Step};
 
 use crate::files::tree::FileTree;
 use crate::project::graph::{ImportGraph, read_files};
 use crate::project::search::FileSearch;
-use crate::review::{GroupedWarnings, Review};
+use crate::review::{GroupedWarnings, ImportedFiles, Review};
 use registrar_api::SchemaReference;
 use registrar_client::{Failure, RegistryClient, Reporter, Workers, calls};
+use registrar_explain::judge::{Approvals, Effort};
 use registrar_model::Subject;
 use serde_json::Value;
 use std::cell::{Cell, OnceCell, RefCell};
@@ -44,6 +45,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::num::NonZeroU16;
 use std::path::PathBuf;
 use std::rc::Rc;
+use step::Purpose;
 
 /// One push of schema files to a registry. It plans the changes, checks them with dry runs, and writes them.
 pub struct Push<'a> {
@@ -63,12 +65,13 @@ pub struct Push<'a> {
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
     /// Whether the registry has answered a dry run, which shows that it is a registrar server and not another product.
     is_known_registrar: Cell<bool>,
-    /// Whether the files are judged as the command `push` judges them. It is false for the imports of a single schema,
-    /// as in `register`. For such an import, a version that a producer has registered in its own spelling is enough,
-    /// and the end of a field's encryption causes no refusal.
+    /// Whether the files are those of the command `push`. It is false for the imports of a single schema, as in
+    /// `register`. For such an import, a version that a producer has registered in its own spelling is enough.
     is_push_command: bool,
     options: PushOptions,
     review: Review,
+    /// The files that have `accept` entries, once a step is judged.
+    files_with_entries: OnceCell<ImportedFiles>,
 }
 
 /// A registration request. Two steps of one subject with equal requests are sent only once.
@@ -112,6 +115,11 @@ impl<'a> Push<'a> {
         Self::of_files(client, &FileTree::Disk, search, paths, options)
     }
 
+    /// Sets the approvals that the command line gives, beside the project's `accept` entries.
+    pub fn set_approvals(&mut self, approvals: Approvals) {
+        self.review.approvals = approvals;
+    }
+
     fn of_files(
         client: &'a RegistryClient,
         tree: &FileTree<'_>,
@@ -140,7 +148,8 @@ impl<'a> Push<'a> {
             is_known_registrar: Cell::new(false),
             is_push_command: true,
             options,
-            review: Review::new(options.reporter),
+            review: Review { effort: Effort::Problems, ..Review::new(options.reporter) },
+            files_with_entries: OnceCell::new(),
         }
     }
 
@@ -194,10 +203,10 @@ impl<'a> Push<'a> {
     fn body(&self, step: &Step) -> Value {
         let unit = &self.graph.units[step.unit];
         let mut body = unit.settings.complete(unit.sent_text().request(&self.references(&step.subject, &unit.imports)));
-        if step.restores.is_some() {
-            body["version"] = revert::NEXT_VERSION.into();
-        } else if let Some(version) = step.explicit_version {
-            body["version"] = version.into();
+        match step.purpose {
+            Purpose::Restore(_) => body["version"] = revert::NEXT_VERSION.into(),
+            Purpose::Inline(version) => body["version"] = version.into(),
+            Purpose::Edit | Purpose::OwnSpelling(_) => {}
         }
         body
     }

@@ -70,7 +70,7 @@ impl Plan {
     /// them.
     pub(super) fn kept_versions(&self) -> HashMap<(usize, String), u32> {
         let accepted = self.steps.iter().filter(|step| step.action != Action::Refused);
-        accepted.filter_map(|step| Some(((step.unit, step.subject.clone()), step.version?))).collect()
+        accepted.filter_map(|step| Some(((step.unit, step.subject.clone()), step.version()?))).collect()
     }
 }
 

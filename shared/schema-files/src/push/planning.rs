@@ -1,12 +1,14 @@
 //! Computes the plan of a push, by comparing each file and its settings with its subject in the registry.
 
+use super::step::LatestBefore;
 use super::warnings::find_embedded_references;
 use super::{Action, FileStatus, Plan, PlanError, Push, Step, encryption};
 use crate::project::graph::{SUBJECT_TAKEN, SchemaNode};
-use crate::review::{Finding, SchemaReport, SchemaResult, registered};
-use registrar_client::{Failure, Whole, calls};
+use crate::review::{Finding, SchemaReport, SchemaResult, SubjectState};
+use registrar_client::{Failure, Whole};
 use registrar_model::{Level, Subject};
 use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
 
 impl Push<'_> {
     /// Compares the files with the registry, and returns what to do for each schema and subject, imports first. It
@@ -58,8 +60,9 @@ impl Push<'_> {
     async fn compare(&self, step: &mut Step) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
         let subject = step.subject.clone();
-        let config = registered::config(self.client, &subject).await;
-        step.alias_of = config.as_ref().ok().and_then(|config| config.alias_target(&subject));
+        let state = Rc::new(SubjectState::read(self.client, &subject).await);
+        step.state = Some(Rc::clone(&state));
+        step.alias_of.clone_from(&state.alias_of);
 
         let continues_series =
             unit.previous.is_some_and(|previous| self.graph.units[previous].subjects.contains(&subject));
@@ -67,32 +70,27 @@ impl Push<'_> {
             // The first file of a series creates and configures the subject.
             step.action = Action::Update;
         } else if !unit.settings.is_copy {
-            step.level = self.level_to_set(unit, &subject, config.clone())?.map(Level::name);
+            step.level = self.level_to_set(unit, &subject, state.own_config())?.map(Level::name);
             if let Some(project_policy) = unit.settings.policy {
-                let config = registered::config(self.client, &subject).await?;
-                step.policy = (config.policy() != Some(project_policy)).then_some(project_policy.name());
+                step.policy = (state.own_config()?.policy() != Some(project_policy)).then_some(project_policy.name());
             }
         }
 
-        let old_level = config.as_ref().ok().and_then(|config| config.checks().level);
-        let latest_response = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
-        // The configuration of an alias decides nothing.
-        let deciding_config = match &step.alias_of {
-            Some(target) => registered::config(self.client, &target.to_string()).await,
-            None => config,
-        };
-        let latest_json = latest_response.as_ref().map(|response| &response.json);
-        step.registry_rules = encryption::registry_rules(unit, latest_json, &deciding_config.unwrap_or_default());
+        let old_level = state.own_config().ok().and_then(|config| config.checks().level);
+        let latest_response = state.latest_response.as_ref().map_err(Failure::clone)?.as_ref();
+        let latest_json = latest_response.map(|response| &response.json);
+        step.registry_rules = encryption::registry_rules(unit, latest_json, &state.config.clone().unwrap_or_default());
 
         self.warn_of_weaker_level(step, old_level, latest_response.is_some());
         let Some(Whole { typed: latest, json: latest_json }) = latest_response else { return Ok(()) };
-        step.latest = Some(latest.version);
-        step.had_references = !latest.references.is_empty();
-        step.embedded_references = find_embedded_references(unit, &latest);
-        step.had_rules = latest_json["ruleSet"].is_object();
+        step.before = Some(LatestBefore {
+            number: latest.version,
+            has_references: !latest.references.is_empty(),
+            embedded_references: find_embedded_references(unit, latest),
+        });
         step.action = Action::Update;
 
-        let status = Box::pin(self.status_of(step, &latest)).await?;
+        let status = Box::pin(self.status_of(step, latest)).await?;
         if unit.settings.version.is_some() && !unit.settings.is_copy {
             Box::pin(self.apply_status_in_series(step, status)).await?;
         } else {
@@ -100,10 +98,10 @@ impl Push<'_> {
         }
         let is_up_to_date = matches!(status, FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. });
         if is_up_to_date && step.action == Action::Unchanged {
-            self.check_unchanged(step, &latest_json)?;
+            self.check_unchanged(step, latest_json)?;
         }
 
-        if step.version.is_some()
+        if step.version().is_some()
             && let Some(fault) = unit.missing_imports()
         {
             self.warnings.add(
@@ -113,7 +111,10 @@ impl Push<'_> {
                 format!("are incomplete: {fault}"),
             );
         }
-        Box::pin(self.warn_of_violated_level(step, old_level)).await;
+        Box::pin(self.warn_of_violated_level(step, &state, old_level)).await;
+        if !step.adds_version() {
+            step.state = None;
+        }
         Ok(())
     }
 }

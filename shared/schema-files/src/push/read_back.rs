@@ -4,6 +4,7 @@
 //! only the configuration and the version itself show the truth.
 
 use super::status::FoundVersion;
+use super::step::{ReadBack, Written};
 use super::{Push, Step};
 use crate::review::VERSION_PROPERTY;
 use crate::review::registered;
@@ -35,6 +36,10 @@ fn may_need_level(error: &Failure) -> bool {
     )
 }
 
+fn unread_error(step: &Step) -> Option<(&String, &Failure)> {
+    if let ReadBack::Failed(why) = &step.read_back { Some((&step.subject, why)) } else { None }
+}
+
 fn dropped_encryption(rule: &str) -> String {
     format!(
         "the registry has not stored the encryption rule {rule}, so producers write plain text; use a registry that keeps rules"
@@ -61,10 +66,12 @@ impl Push<'_> {
                     step.dropped.push(format!("the policy {}", policy.name()));
                     step.policy = None;
                 }
-                Err(why) => step.read_back_error = Some(why),
+                Err(why) => step.read_back = ReadBack::Failed(why),
             }
         }
-        step.is_level_written = !step.config().is_empty();
+        if !step.config().is_empty() {
+            step.written = Written::Settings;
+        }
         Ok(())
     }
 
@@ -110,7 +117,7 @@ impl Push<'_> {
         let stored = match self.stored_rules(&step.subject, new_version.version, response).await {
             Ok(stored) => stored,
             Err(why) => {
-                step.read_back_error = Some(why);
+                step.read_back = ReadBack::Failed(why);
                 return Ok(());
             }
         };
@@ -118,10 +125,10 @@ impl Push<'_> {
         self.record_dropped(step, &stored)?;
         // Without the dropped parts, the schema may equal an existing version, and then nothing was written.
         let has_dropped_parts = step.has_dropped_encryption() || !step.dropped.is_empty();
-        if has_dropped_parts && Some(new_version.version) <= step.latest {
-            step.is_written = false;
+        if has_dropped_parts && Some(new_version.version) <= step.latest() {
+            step.written = step.written.without_version();
         }
-        if let Some(rule) = &step.dropped_encryption {
+        if let ReadBack::LacksEncryption(rule) = &step.read_back {
             return Err(ErrorKind::Conflict.because(dropped_encryption(rule)));
         }
 
@@ -133,7 +140,9 @@ impl Push<'_> {
                 step.dropped.push(format!("the encryption of {}", name_some(&unencrypted_fields)));
             }
         }
-        step.is_read_back = true;
+        if matches!(step.read_back, ReadBack::NotMade) {
+            step.read_back = ReadBack::Confirmed;
+        }
         Ok(())
     }
 
@@ -156,7 +165,7 @@ impl Push<'_> {
 
         let stored = rules_of(latest, &step.subject)?;
         self.record_dropped(step, &stored)?;
-        if let Some(rule) = &step.dropped_encryption {
+        if let ReadBack::LacksEncryption(rule) = &step.read_back {
             step.refuse_for(Finding::new("RULE_NOT_STORED", dropped_encryption(rule)));
         }
         Ok(())
@@ -168,7 +177,7 @@ impl Push<'_> {
         let sent = self.graph.units[step.unit].settings.own_rules()?;
         for rule in sent.all().filter(|rule| stored.all().all(|kept| kept.name != rule.name)) {
             if is_encryption(rule) && !rule.disabled {
-                step.dropped_encryption = Some(rule_name(rule).to_owned());
+                step.read_back = ReadBack::LacksEncryption(rule_name(rule).to_owned());
             } else {
                 step.dropped.push(format!("the rule {}", rule_name(rule)));
             }
@@ -198,8 +207,7 @@ impl Push<'_> {
             reporter.warn(&format!("the registry has not stored {part} for {names}, so it has no effect there"));
         }
 
-        let (unread, errors): (Vec<_>, Vec<_>) =
-            plan.iter().filter_map(|step| Some((&step.subject, step.read_back_error.as_ref()?))).unzip();
+        let (unread, errors): (Vec<_>, Vec<_>) = plan.iter().filter_map(unread_error).unzip();
         let Some(why) = errors.first() else { return };
         let names = name_some(&unread);
         let line = format!("it is not known whether the policy, rules and metadata of {names} are stored: {why}");

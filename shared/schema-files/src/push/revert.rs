@@ -1,10 +1,11 @@
 //! Plans the step of a file that equals an older version of its subject, as after a revert in Git.
 
 use super::status::FoundVersion;
+use super::step::Purpose;
 use super::{Action, Push, Step};
 use crate::review::VERSION_PROPERTY;
 use crate::review::registered;
-use crate::review::{Finding, SubjectCheck};
+use crate::review::{Effect, Finding, Opinion, SubjectCheck};
 use registrar_client::{Failure, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_text::{Command, date_time};
@@ -26,18 +27,17 @@ impl Push<'_> {
 
     /// Plans the step of a file that equals `older_version` rather than the subject's latest version.
     ///
-    /// If an `accept` entry allows the revert, the text is registered again as a new version. With `--allow-older`, or
+    /// If an approval allows the revert, the text is registered again as a new version. With `--allow-older`, or
     /// for a copy of another team's file, the subject stays as it is. Otherwise the step is refused.
     pub(super) async fn plan_revert(&self, step: &mut Step, older_version: FoundVersion) -> Result<(), Failure> {
         let version = older_version.version;
-        let latest = step.latest.unwrap_or(version);
+        let latest = step.latest().unwrap_or(version);
         let unit = &self.graph.units[step.unit];
 
-        let predecessor = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
-        if let Some(reason) = unit.settings.acceptance(predecessor.as_ref(), &unit.schema) {
-            step.revert_reason = Some(reason.to_owned());
+        let state = self.state_of(step).await;
+        if self.review.approves_revert(self.client, &state, &unit.settings, &unit.schema).await? {
             step.action = Action::Update;
-            step.restores = Some(version);
+            step.purpose = Purpose::Restore(version);
             return Ok(());
         }
 
@@ -55,17 +55,8 @@ impl Push<'_> {
         let why = format!(
             "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; rebase if your branch is behind, or else {remedy}, change the file, or give --allow-older to leave the subject as it is"
         );
-        let finding = Finding {
-            remedy: unit.settings.how_to_accept(predecessor.as_ref(), &unit.schema),
-            ..Finding::new("OLDER_VERSION", why)
-        };
-
-        let check = SubjectCheck {
-            settings: unit.settings.clone(),
-            ..SubjectCheck::new(self.client, &step.subject, &self.review)
-        };
-        let report = Box::pin(check.report_revert(&unit.schema, finding)).await?;
-        step.refuse(report);
+        let check = SubjectCheck { effect: Effect::Reverts(why), ..self.check_of(step, &state, &self.review) };
+        step.refuse(Box::pin(check.decide(&unit.schema, Opinion::Unknown)).await?.report);
         Ok(())
     }
 
@@ -95,7 +86,7 @@ impl Push<'_> {
             other => Some(other.to_string()),
         });
         if let Some((given, version)) = given.zip(version)
-            && step.restores.is_none()
+            && step.restores().is_none()
             && !given.parse::<i64>().is_ok_and(|given| given <= 0 || given == i64::from(version))
         {
             let why = format!(
@@ -109,7 +100,7 @@ impl Push<'_> {
     /// because a lookup would still find the old one.
     pub(super) async fn restored(&self, step: &Step) -> Result<FoundVersion, Failure> {
         let latest = registered::latest(self.client, &step.subject).await?;
-        let latest = latest.filter(|found| Some(found.version) > step.latest);
+        let latest = latest.filter(|found| Some(found.version) > step.latest());
         Ok(latest.as_ref().map(FoundVersion::of).ok_or("the registry does not register a text again")?)
     }
 }

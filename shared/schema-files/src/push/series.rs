@@ -8,16 +8,22 @@ mod alignment;
 
 pub(super) use alignment::SeriesAlignment;
 
+use super::step::{Clearance, Purpose};
 use super::{Action, FileStatus, Push, Step};
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use crate::project::versions::FileVersion;
-use crate::review::own_text::has_own_text_of;
+use crate::review::history::own_text::has_own_text_of;
+use crate::review::history::version_order::report_out_of_order;
 use crate::review::registered::{self, HistoryDepth};
-use crate::review::version_order::report_out_of_order;
-use crate::review::{ConfiguredSubject, History, Review, SchemaReport, SchemaResult, is_compatible};
+use crate::review::{
+    Effect, Finding, History, Obstacle, Opinion, Outcome, Review, SchemaReport, SchemaResult, SubjectCheck,
+    SubjectState, is_compatible,
+};
 use alignment::is_version_of;
+use registrar_api::Validation;
 use registrar_client::Failure;
+use registrar_explain::judge::Cleared;
 use registrar_model::Level;
 use std::rc::Rc;
 
@@ -31,17 +37,29 @@ struct ComparedVersions<'a> {
     earlier_of_major: Vec<LinkedSchema>,
 }
 
+/// Whether a registry would refuse a numbered file, if that were only because of the versions of earlier major versions.
+#[derive(Clone, Copy)]
+enum Crossing {
+    None,
+    /// It would, and the file is the first of its major version.
+    NewMajor,
+    /// It would, because its level is transitive.
+    EarlierMajors,
+}
+
 impl Push<'_> {
     /// Checks the graph's first schema, a numbered version file, as a push would. This is for `check --subject`.
     pub(super) async fn check_one_version(&mut self, subject: &str, review: &Review) -> Result<SchemaReport, Failure> {
         self.options.allows_older = false;
         let plan = self.plan().await?.steps;
-        let mut step = plan
+        let step = plan
             .into_iter()
             .find(|step| step.unit == 0 && (step.subject == subject || step.action == Action::Refused))
             .ok_or("the file has no such subject")?;
         if step.adds_version() {
-            return self.check_in_series(&mut step, review).await;
+            let state = self.state_of(&step).await;
+            let (outcome, _) = Box::pin(self.check_in_series(&step, &state, review, Opinion::Unknown)).await?;
+            return Ok(outcome.report);
         }
         let verdict = if step.action == Action::Refused { SchemaResult::Refused } else { SchemaResult::Compatible };
         Ok(SchemaReport { source: step.file, verdict, findings: step.report.findings, ..SchemaReport::default() })
@@ -60,7 +78,7 @@ impl Push<'_> {
     /// each subject is read once.
     async fn align(&self, step: &Step) -> Result<Rc<SeriesAlignment>, Failure> {
         let known = self.alignments.borrow().get(&step.subject).cloned();
-        if known.is_some() || step.latest.is_none() {
+        if known.is_some() || step.latest().is_none() {
             return Ok(known.unwrap_or_default());
         }
         let units = &self.graph.units;
@@ -122,7 +140,7 @@ impl Push<'_> {
 
         // A new file with the text of an older version is a rollback.
         if let FileStatus::Older(older) = status {
-            step.restores = Some(older.version);
+            step.purpose = Purpose::Restore(older.version);
             return Ok(());
         }
 
@@ -170,39 +188,77 @@ impl Push<'_> {
         let previous =
             self.earlier_in_subject(step).pop().and_then(|place| self.registered_version(place, &step.subject));
         if let Some(previous) = previous
-            && step.restores.is_none()
+            && step.restores().is_none()
             && let Some(found) = self.lookup(step).find().await?
             && found.version < previous
         {
-            step.restores = Some(found.version);
+            step.purpose = Purpose::Restore(found.version);
         }
         Ok(())
     }
 
-    /// Checks a file of a series, such as `click/2.1.0.yaml`, against the earlier versions of its own major version.
-    ///
-    /// The registry knows no major versions. If the file passes here, but the registry would refuse it because of an
-    /// earlier major version, the step is marked to be forced.
-    pub(super) async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Failure> {
+    /// Judges the step of a numbered file, and decides whether it must be forced. That needs a registry with dry runs.
+    pub(super) async fn judge_in_series(
+        &self,
+        step: &mut Step,
+        state: &SubjectState,
+        dry_run: Option<&Validation>,
+    ) -> Result<(), Failure> {
+        let (mut outcome, crossing) =
+            self.check_in_series(step, state, &self.review, Opinion::of(dry_run, None)).await?;
+        SchemaReport::note_acceptances([&outcome.report], self.review.reporter);
+
+        // The dry run was made at the level NONE, so it says nothing about breaks.
+        if outcome.report.accepted.iter().any(Finding::is_break) {
+            outcome.obstacle = Some(Obstacle::Level);
+            outcome.cleared = outcome.cleared.map(Cleared::forced);
+        }
+        step.record(outcome);
+
+        if let Clearance::Plain(cleared) = step.clearance {
+            step.clearance = match crossing {
+                Crossing::None => Clearance::Plain(cleared),
+                Crossing::NewMajor => Clearance::NewMajor(cleared.forced()),
+                Crossing::EarlierMajors => Clearance::WithinMajor(cleared.forced()),
+            };
+        }
+        if step.is_forced() && dry_run.is_none() {
+            let why = "this registry cannot force a break; give each major version its own subject with `subject = \"{path}-v{major}\"` in the rule";
+            step.refuse_also_for(Finding::new("CANNOT_FORCE", why));
+        }
+        Ok(())
+    }
+
+    /// Judges a file of a series, such as `click/2.1.0.yaml`, against the earlier versions of its own major version.
+    /// The registry knows no major versions, so this also says whether it would refuse the file for an earlier one.
+    async fn check_in_series(
+        &self,
+        step: &Step,
+        state: &SubjectState,
+        review: &Review,
+        opinion: Opinion<'_>,
+    ) -> Result<(Outcome, Crossing), Failure> {
         let unit = &self.graph.units[step.unit];
-        let subject = ConfiguredSubject::read(self.client, &step.subject, &unit.settings).await?;
-        let level = review.level.unwrap_or(subject.level());
-        let policy = subject.policy();
+        let level = review.level.unwrap_or(state.level(&unit.settings));
+        let policy = state.policy(&unit.settings);
         let alignment = self.align(step).await?;
 
         let ComparedVersions { by_registry, earlier_of_major } = self.select_compared_versions(step, &alignment, level);
-        let is_first_of_major = earlier_of_major.is_empty();
-        let settings = Settings { level: Some(level), policy: Some(policy), ..unit.settings.clone() };
-        let report =
-            review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier_of_major) })?;
+        let crossing = if by_registry.into_iter().all(|old| is_compatible(&unit.schema, old, level, policy)) {
+            Crossing::None
+        } else if earlier_of_major.is_empty() {
+            Crossing::NewMajor
+        } else {
+            Crossing::EarlierMajors
+        };
 
-        SchemaReport::note_acceptances([&report], SchemaResult::Incompatible, review.reporter);
-        let passes = report.findings.is_empty() && report.verdict != SchemaResult::Accepted;
-        if passes && !by_registry.into_iter().all(|old| is_compatible(&unit.schema, old, level, policy)) {
-            step.permitted_break = is_first_of_major;
-            step.skips_earlier_majors = !is_first_of_major;
-        }
-        Ok(report)
+        let settings = Settings { level: Some(level), policy: Some(policy), ..unit.settings.clone() };
+        let mut history = History { settings, ..History::new(unit.schema.clone(), earlier_of_major) };
+        history.add_earlier_files(&self.graph.earlier_of_major(unit, true), level.is_transitive());
+
+        let check =
+            SubjectCheck { effect: Effect::AddsToSeries(Box::new(history)), ..self.check_of(step, state, review) };
+        Ok((Box::pin(check.decide(&unit.schema, opinion)).await?, crossing))
     }
 
     /// Selects the versions with which the file of a step is compared at `level`.
@@ -218,7 +274,7 @@ impl Push<'_> {
 
         let mut by_registry = Vec::new();
         for (position, version) in alignment.stored.iter().enumerate() {
-            let stays_latest = pending_files.is_empty() && Some(version.found.version) == step.latest;
+            let stays_latest = pending_files.is_empty() && Some(version.found.version) == step.latest();
             if !level.is_transitive() && !stays_latest {
                 continue;
             }

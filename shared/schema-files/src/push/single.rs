@@ -1,24 +1,21 @@
 //! `Submission`: one file for a given subject, as `register`, `lookup` and `check --subject` send it with its imports.
 
+mod checking;
 mod preparing;
+mod registering;
+
+pub use registering::JudgedSubmission;
 
 use super::Push;
-use super::forcing::DryRunKind;
-use super::status::{FileLookup, FileStatus, FoundVersion};
+use super::status::{FileLookup, FileStatus};
 use super::step::{Action, Step};
-use super::warnings::first_references_warning;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
+use crate::review::SubjectCheck;
 use crate::review::registered::{self, cause_first};
-use crate::review::{
-    Approval, Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, breaks_rules, review_contract,
-};
-use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
-use registrar_client::{Call, ErrorKind, Failure, Reporter, Silent, Transport, calls, is_unknown_route};
-use registrar_explain::hazards::encryption_note;
+use registrar_api::{RegisterSchemaResponse, SchemaReference, Validation};
+use registrar_client::{Call, ErrorKind, Failure, Transport, calls};
 use registrar_explain::missing::FailedLookup;
-use registrar_formats::review::DATA_LOSS_RULE;
-use registrar_formats::succession::Reach;
 use registrar_model::{SchemaType, Subject};
 use serde_json::{Value, json};
 use std::rc::Rc;
@@ -36,22 +33,10 @@ pub struct Submission<'a> {
     /// The push that is planned, but never written, to check a numbered version file together with the earlier files
     /// of its series. It is `None` for other files.
     series: Option<Push<'a>>,
-    /// Whether [`Self::warnings`] has reported the data losses, so that the registry's warnings of them are skipped.
-    has_found_losses: bool,
-    /// The fields whose encryption a registration begins, as [`Self::warnings`] has found them.
-    newly_encrypted: Vec<String>,
 }
 
 fn can_normalize_protobuf(schema: &LinkedSchema) -> bool {
     schema.own.schema_type == SchemaType::Protobuf && schema.parsed().is_ok_and(|one| one.normalized().is_ok())
-}
-
-/// Returns the existing version that a dry run has found for the schema, or `None` if the dry run names none.
-fn existing_version_in(dry_run: &Validation) -> Option<FoundVersion> {
-    if dry_run.is_new != Some(false) {
-        return None;
-    }
-    Some(FoundVersion::new(dry_run.version?, dry_run.id?))
 }
 
 impl Submission<'_> {
@@ -129,203 +114,12 @@ impl Submission<'_> {
         Settings { level: None, policy: None, metadata: None, rules: None, ..self.settings.clone() }
     }
 
-    /// Returns warnings of the data losses and other risks of registering the schema, such as the end of a field's
-    /// encryption. There are none if the schema is a version already, or cannot be parsed.
-    pub async fn warnings(&mut self) -> Result<Vec<Finding>, Failure> {
-        let mut schema = self.linked().await?;
-        if schema.parsed().is_err() {
-            return Ok(Vec::new());
-        }
-        self.plan_silently().await?;
-        let settings = self.settings_of_registration();
-        if self.lookup(&schema, &settings).find().await?.is_some() {
-            return Ok(Vec::new());
-        }
-        schema.registered = if self.body().is_some() { self.references() } else { self.given.clone() };
-        let mut warnings = self.imports.find_subject_losses(&self.subject, &schema, &settings, Reach::Verdict).await?;
-        let contract = review_contract(self.imports.client, &self.subject, &schema, &settings, false).await?;
-        warnings.extend(contract.warnings);
-        self.newly_encrypted = contract.newly_encrypted;
-        self.has_found_losses = true;
-        Ok(warnings)
-    }
-
-    /// Looks up the imports in the registry without printing anything. The registration plans them again, and reports
-    /// on them then.
-    async fn plan_silently(&mut self) -> Result<(), Failure> {
-        let reporter = std::mem::replace(&mut self.imports.options.reporter, &Silent);
-        let planned = self.imports.plan().await;
-        self.imports.options.reporter = reporter;
-        planned?;
-        Ok(())
-    }
-
-    /// Returns a report if the compatibility level or a content rule would refuse this schema without `force`.
-    pub async fn refusal(&mut self, normalize: bool) -> Result<Option<SchemaReport>, Failure> {
-        self.plan_silently().await?;
-        let schema = self.linked().await?;
-        let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
-        let call = calls::rules::validate(&self.subject, self.trial_body(&check, DryRunKind::AsPlanned))
-            .flag("normalize", normalize);
-        let verdict = self.dry_run(&call, &Silent).await?;
-        check.dry_run = Some(call);
-
-        let report = match verdict {
-            Some(verdict) if verdict.is_compatible != Some(false) && !breaks_rules(&verdict) => return Ok(None),
-            Some(verdict) => check.explain_dry_run(&schema, &verdict).await,
-            None => check.check_compatibility(&schema, None).await?,
-        };
-        Ok(matches!(report.verdict, SchemaResult::Incompatible | SchemaResult::Refused).then_some(report))
-    }
-
-    async fn warn_of_first_references(&self) {
-        if self.schema.own.schema_type != SchemaType::Avro
-            || self.settings.inline.is_some()
-            || self.references().is_empty()
-        {
-            return;
-        }
-        let is_first = match registered::latest(self.imports.client, &self.subject).await {
-            Ok(Some(latest)) => latest.references.is_empty(),
-            // The user has asked for the given references, and no earlier version is known to be whole.
-            Ok(None) | Err(_) => !self.local.is_empty(),
-        };
-        if is_first {
-            self.imports
-                .options
-                .reporter
-                .warn(&first_references_warning(&[&self.subject], self.imports.options.reporter));
-        }
-    }
-
-    /// Judges the schema as a push would, and writes nothing. If `review` overrides the level or policy, the registry
-    /// makes no dry run, and only compatibility is judged.
-    pub async fn check(mut self, review: &Review) -> Result<SchemaReport, Failure> {
-        let schema = self.linked().await?;
-        let settings = self.settings.clone();
-        let subject = self.subject.clone();
-        if let Some(mut series) = self.series.take() {
-            return Box::pin(series.check_one_version(&subject, review)).await;
-        }
-
-        let mut check =
-            SubjectCheck { settings: settings.clone(), ..SubjectCheck::new(self.imports.client, &subject, review) };
-        let dry_run = self.plan_and_dry_run(&mut check, review).await?;
-
-        // A file that equals a registered version may be a revert, which a push would refuse.
-        let predecessor = self.imports.predecessor(&self.subject, &settings, &schema).await?;
-        let existing_version = dry_run.as_ref().and_then(existing_version_in);
-        if let Some(version) = existing_version
-            && let Some(finding) = self.find_refused_revert(&schema, predecessor.as_ref(), version).await?
-        {
-            return check.report_revert(&schema, finding).await;
-        }
-
-        let can_force = dry_run.as_ref().is_some_and(breaks_rules) && self.passes_if_forced(&check).await?;
-
-        // The dry run of a known version compares nothing.
-        let mut report = match dry_run {
-            Some(dry_run) if existing_version.is_none() => check.explain_dry_run(&schema, &dry_run).await,
-            _ => check.check_compatibility(&schema, self.body_for_reading().await?).await?,
-        };
-
-        // An `accept` entry can override the level, and those content rules that forcing gets past.
-        let verdict_before_approval = report.verdict;
-        if can_force || matches!(verdict_before_approval, SchemaResult::Incompatible | SchemaResult::Compatible) {
-            Approval::new(&settings, predecessor.as_ref(), &schema).apply(&mut report, SchemaResult::Accepted);
-            SchemaReport::note_acceptances([&report], verdict_before_approval, review.reporter);
-        }
-        Ok(report)
-    }
-
-    /// Looks up the imports in the registry, stores the request for a dry run in `check`, and sends it. Returns `None`
-    /// if the schema or an import already has an error, if `review` overrides the level or policy, or if the registry
-    /// gives no verdict.
-    async fn plan_and_dry_run(
-        &mut self,
-        check: &mut SubjectCheck<'_>,
-        review: &Review,
-    ) -> Result<Option<Validation>, Failure> {
-        if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
-            self.imports.plan().await?;
-            check.dry_run = Some(self.validation(check, DryRunKind::AsPlanned));
-        }
-
-        match &check.dry_run {
-            Some(call) if review.level.is_none() && review.policy.is_none() => {
-                self.dry_run(call, review.reporter).await
-            }
-            _ => Ok(None),
-        }
-    }
-
-    /// Returns whether the registry would accept the schema with `force`.
-    async fn passes_if_forced(&self, check: &SubjectCheck<'_>) -> Result<bool, Failure> {
-        let dry_run = self.dry_run(&self.validation(check, DryRunKind::Forced), &Silent).await?;
-        Ok(dry_run.is_some_and(|dry_run| dry_run.is_valid))
-    }
-
-    /// Returns a finding if `push` would refuse the file, because the version that it equals is not the latest, and no
-    /// `accept` entry allows the revert.
-    async fn find_refused_revert(
-        &self,
-        schema: &LinkedSchema,
-        predecessor: Option<&LinkedSchema>,
-        equal_version: FoundVersion,
-    ) -> Result<Option<Finding>, Failure> {
-        let settings = &self.settings;
-        if settings.name.is_none() || settings.version.is_some() {
-            return Ok(None);
-        }
-        let Some(latest) = registered::latest(self.imports.client, &self.subject).await? else { return Ok(None) };
-        let status = self.lookup(schema, settings).status_of_found(equal_version, latest.version).await?;
-        if !matches!(status, FileStatus::Older(_)) || settings.acceptance(predecessor, schema).is_some() {
-            return Ok(None);
-        }
-
-        let version = equal_version.version;
-        let origin = self.imports.origin_of_latest(&self.subject).await?;
-        let why =
-            format!("the file equals version {version}, which is not the latest, so push would refuse it; {origin}");
-        Ok(Some(Finding { remedy: settings.how_to_accept(predecessor, schema), ..Finding::new("OLDER_VERSION", why) }))
-    }
-
-    fn validation(&self, check: &SubjectCheck<'_>, trial: DryRunKind) -> Call<Validation> {
-        calls::rules::validate(&self.subject, self.trial_body(check, trial))
-            .flag("normalize", self.is_normalized_by_push())
-    }
-
-    fn trial_body(&self, check: &SubjectCheck<'_>, trial: DryRunKind) -> Value {
+    /// Returns the request for a dry run of the registration that `check` judges.
+    fn trial(&self, check: &SubjectCheck<'_>, normalize: bool) -> Call<Validation> {
         let mut body = check.settings.complete(self.pending_body());
         body["pending"] = check.pending();
-        body["pending"]["force"] = (trial != DryRunKind::AsPlanned).into();
-        body["pending"]["permittedWriter"] = (trial != DryRunKind::ForcedByCaller).into();
         body["pending"]["schemas"] = self.imports.pending_schemas(&self.subject, &self.local);
-        body
-    }
-
-    /// Sends a dry run, and returns its result. Returns `None` if the registry answers with an error, has no dry runs,
-    /// or is too old to consider pending settings. It also does if the result says nothing about compatibility, as in a
-    /// read-only registry. `reporter` gets a warning if the registry may have dry runs, but has not made this one.
-    async fn dry_run(&self, call: &Call<Validation>, reporter: &dyn Reporter) -> Result<Option<Validation>, Failure> {
-        let client = self.imports.client;
-        let response = client.respond(call).await?;
-        let verdict = match client.read(call, &response) {
-            Ok(verdict) => verdict,
-            Err(failure) => {
-                let is_withheld = matches!(response.status().as_u16(), 403 | 413 | 429 | 500..);
-                if is_withheld && !is_unknown_route(&response) {
-                    let subject = &self.subject;
-                    reporter.warn(&format!(
-                        "the dry run for {subject} has failed, so a registration may be refused even if this check passes: {failure}"
-                    ));
-                }
-                return Ok(None);
-            }
-        };
-
-        let is_refused_by_mode = verdict.error_code == Some(ErrorCode::Denied.number());
-        Ok((verdict.used_pending.is_some() && !is_refused_by_mode).then_some(verdict))
+        calls::rules::validate(&self.subject, body).flag("normalize", normalize)
     }
 
     /// Returns whether the subject has this Protobuf file only in its normalized form, as after `push`.
@@ -340,13 +134,25 @@ impl Submission<'_> {
     }
 
     /// Returns the request body for a lookup or a compatibility check, or `None` if the registry lacks an import or the
-    /// file gives no usable schema. The local imports of Avro need not be registered, since they are sent inline.
+    /// file gives no usable schema.
     async fn body_for_reading(&mut self) -> Result<Option<Value>, Failure> {
-        if !self.local.is_empty() && self.schema.own.schema_type == SchemaType::Avro {
-            return Ok(self.schema.parsed().ok().map(|whole| json!({"schema": whole.formatted("resolved")})));
+        if !self.has_local_avro_imports() {
+            self.imports.plan().await?;
         }
-        self.imports.plan().await?;
-        Ok(if self.schema.own.fault.is_none() { self.body() } else { None })
+        Ok(self.body_of_planned())
+    }
+
+    /// Returns what [`Self::body_for_reading`] does, once the imports are planned. The local imports of Avro need not
+    /// be registered, since they are sent inline.
+    fn body_of_planned(&self) -> Option<Value> {
+        if self.has_local_avro_imports() {
+            return self.schema.parsed().ok().map(|whole| json!({"schema": whole.formatted("resolved")}));
+        }
+        if self.schema.own.fault.is_none() { self.body() } else { None }
+    }
+
+    fn has_local_avro_imports(&self) -> bool {
+        !self.local.is_empty() && self.schema.own.schema_type == SchemaType::Avro
     }
 
     /// Returns the body of a request that registers this schema, for a command that does not register imports itself.
@@ -359,7 +165,7 @@ impl Submission<'_> {
                 Action::Update => format!("the edited {}", step.file),
                 _ => step.file.clone(),
             };
-            let missing: Vec<_> = plan.iter().filter(|step| step.version.is_none()).map(name).collect();
+            let missing: Vec<_> = plan.iter().filter(|step| step.version().is_none()).map(name).collect();
             ErrorKind::NotFound.because(format!(
                 "{} uses files that the registry does not have: {}; push them first, or give --reference",
                 self.schema.own.label,
@@ -405,87 +211,7 @@ impl Submission<'_> {
         }))
     }
 
-    /// Registers the imports that are missing and then the schema, and returns the registry's response.
-    pub async fn register(&mut self, normalize: bool, force: bool) -> Result<Value, Failure> {
-        self.check_converted()?;
-        let client = self.imports.client;
-        let reporter = self.imports.options.reporter;
-        self.warn_of_first_references().await;
-
-        let mut plan = self.imports.plan().await?;
-        self.imports.dry_run(&mut plan).await?;
-        let counts = plan.counts();
-        if counts.changes + counts.refused > 0 {
-            self.check_before_imports(plan.steps(), normalize, force).await?;
-            let written = self.imports.write(&mut plan).await;
-            plan.steps().iter().filter_map(Step::written).for_each(|line| reporter.note(&line));
-            written?;
-        }
-
-        let mut body = self.body().ok_or("an import is not found after its registration")?;
-        // To a registry, an inline schema equals the one with references, unless the request names a new version.
-        if self.is_inline() && self.status_with(&self.settings_of_registration()).await? == FileStatus::NotInline {
-            body["version"] = self.imports.next_version(&self.subject).await?.into();
-        }
-        let normalize = normalize || self.exists_only_normalized(&body).await;
-        let call = calls::register(&self.subject, body).flag("normalize", normalize).flag("force", force);
-        let response = client.respond(&call).await?;
-
-        let headers = response.headers().get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok());
-        // Each warning has its text in quotes.
-        for text in headers.flat_map(|header| header.split('"').skip(1).step_by(2)) {
-            let is_already_reported = self.has_found_losses && text.starts_with(DATA_LOSS_RULE);
-            if !is_already_reported {
-                reporter.warn(text);
-            }
-        }
-
-        let registered = client.read(&call.whole(), &response).map_err(cause_first)?.json;
-        if let Some(note) = encryption_note(&self.newly_encrypted) {
-            reporter.note(&note);
-        }
-        Ok(registered)
-    }
-
     fn check_converted(&self) -> Result<(), Failure> {
         self.schema.own.fault.as_ref().map_or(Ok(()), |why| Err(self.schema.invalid(why)))
-    }
-
-    /// Fails if the registry would refuse the schema or one of its imports, so that no import is registered in vain.
-    async fn check_before_imports(&mut self, plan: &[Step], normalize: bool, force: bool) -> Result<(), Failure> {
-        let reporter = self.imports.options.reporter;
-        let style = Style::of(reporter);
-        let mut lines: Vec<_> =
-            plan.iter().filter(|step| step.action == Action::Refused).flat_map(|step| step.planned(style)).collect();
-        if lines.is_empty() {
-            self.schema.validated().map_err(|why| self.schema.invalid(&why))?;
-            if force {
-                return self
-                    .check_forced(&SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review))
-                    .await;
-            }
-            let Some(report) = Box::pin(self.refusal(normalize)).await? else { return Ok(()) };
-            lines = report.lines(style);
-        }
-        reporter.report(&lines);
-        let of_force = if force { "; --force covers no import, so force or accept each refused one first" } else { "" };
-        Err(ErrorKind::Conflict.because(format!("nothing is written{of_force}")))
-    }
-
-    /// Fails if a dry run shows that the registry would refuse even a forced registration by this caller. Forcing needs
-    /// a permission of its own, and does not pass every content rule.
-    async fn check_forced(&self, check: &SubjectCheck<'_>) -> Result<(), Failure> {
-        let client = self.imports.client;
-        let call = self.validation(check, DryRunKind::ForcedByCaller);
-        let response = client.respond(&call).await?;
-        if is_unknown_route(&response) {
-            return Ok(());
-        }
-
-        let verdict = client.read(&call, &response)?;
-        if verdict.is_valid || verdict.used_pending.is_none() {
-            return Ok(());
-        }
-        Err(ErrorKind::Conflict.because(format!("{}; nothing is written", verdict.message.unwrap_or_default())))
     }
 }

@@ -2,17 +2,13 @@
 //! another spelling.
 
 use super::status::{FileLookup, FileStatus, FoundVersion};
+use super::step::Purpose;
 use super::{Action, Push, Step};
 use crate::files::text::{LinkedSchema, SchemaText};
-use crate::project::config::settings::Settings;
-use crate::review::compare_spelling;
-use crate::review::own_text::has_own_text_of;
-use crate::review::registered::{self, HistoryDepth};
+use crate::review::history::own_text::has_own_text_of;
+use crate::review::registered;
 use registrar_api::Schema;
 use registrar_client::{Failure, calls};
-use registrar_formats::review::Likeness;
-use serde_json::Value;
-use std::cell::Cell;
 
 /// The most versions of a subject, from the latest backwards, that are searched for an equivalent schema. There is no
 /// limit when the search is for another team's numbered version file.
@@ -57,7 +53,7 @@ impl Push<'_> {
                     self.keep_version(step, version);
                 }
             }
-            FileStatus::NotInline => step.explicit_version = Some(self.next_version(&step.subject).await?),
+            FileStatus::NotInline => step.purpose = Purpose::Inline(self.next_version(&step.subject).await?),
             FileStatus::Changed => {}
         }
         Ok(())
@@ -74,7 +70,7 @@ impl Push<'_> {
             let cause = if is_pulled { "it is a copy" } else { "it is a copy under `include`" };
             self.keep_equivalent(step, version, cause);
         } else {
-            step.equivalent = Some(version);
+            step.purpose = Purpose::OwnSpelling(version);
         }
     }
 
@@ -82,7 +78,7 @@ impl Push<'_> {
         let alone = format!(
             "{}: version {} of {} lacks its custom options, as a producer's does; to get them back, change the file or delete that version",
             step.file,
-            step.latest.unwrap_or_default(),
+            step.latest().unwrap_or_default(),
             step.subject
         );
         let of_many = "lack their custom options in the latest version, as a producer's does; to get them back, change the files or delete those versions";
@@ -103,9 +99,7 @@ impl Push<'_> {
 
     pub(super) fn record_version(&self, step: &mut Step, found: FoundVersion) {
         self.versions.borrow_mut().insert((step.unit, step.subject.clone()), found.version);
-        step.version = Some(found.version);
-        step.id = Some(found.id);
-        step.is_unnormalized = found.is_unnormalized;
+        step.found = Some(found);
     }
 
     /// Lets a step use `found`, a version that a producer has registered in its own spelling, because the file itself
@@ -142,53 +136,5 @@ impl Push<'_> {
             }
         }
         Ok(None)
-    }
-
-    /// Returns the registered version against which the `accept` entries for `file` are matched, or `None` if there is
-    /// no version or no `registrar.toml`.
-    ///
-    /// An `accept` entry is made against the author's text in Git, and producers may have registered that schema again
-    /// in their own spelling. So this goes back from the latest version through the equivalent ones, until an entry
-    /// matches.
-    pub(super) async fn predecessor(
-        &self,
-        subject: &str,
-        settings: &Settings,
-        file: &LinkedSchema,
-    ) -> Result<Option<LinkedSchema>, Failure> {
-        if settings.name.is_none() {
-            return Ok(None);
-        }
-
-        // The filter remembers its position, so each read below returns the next older version.
-        let lowest_number_seen = Cell::new(u64::MAX);
-        let is_unread = |version: &Value| {
-            let number = version["version"].as_u64().unwrap_or_default();
-            let is_older = number < lowest_number_seen.get();
-            if is_older {
-                lowest_number_seen.set(number);
-            }
-            is_older
-        };
-
-        let mut candidate = None::<LinkedSchema>;
-        for _ in 0..MAX_READ {
-            let Some(earlier) =
-                registered::versions_where(self.client, subject, HistoryDepth::Latest, is_unread).await?.pop()
-            else {
-                break;
-            };
-            if let Some(later) = &candidate
-                && compare_spelling(later, &earlier)? == Likeness::Different
-            {
-                break;
-            }
-
-            candidate = Some(earlier);
-            if settings.acceptance(candidate.as_ref(), file).is_some() {
-                break;
-            }
-        }
-        Ok(candidate)
     }
 }

@@ -1,12 +1,16 @@
 //! `Step`: what a push does with one file and subject, and the lines that report it.
 
 use super::status::FoundVersion;
-use crate::review::{Finding, GroupedWarnings, RegistryRules, SchemaReport, SchemaResult, Style, explained_lines};
+use crate::review::{
+    Finding, GroupedWarnings, Obstacle, RegistryRules, SchemaReport, SchemaResult, Style, SubjectState, explained_lines,
+};
 use registrar_client::Failure;
+use registrar_explain::judge::Cleared;
 use registrar_model::Subject;
 use registrar_text::printable_line;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
+use std::rc::Rc;
 
 /// What a push does with a schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -25,98 +29,178 @@ pub enum Action {
 }
 
 /// One step in the plan of a push: what happens to one schema under one subject.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-#[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Step {
-    #[serde(skip)]
     pub(super) unit: usize,
     pub(super) subject: String,
     pub(super) file: String,
     /// The subject that the registry really writes to, if `subject` is an alias.
-    #[serde(skip)]
     pub(super) alias_of: Option<Subject>,
     /// What the push does with the schema.
     pub action: Action,
     /// The compatibility level that this step sets on the subject, if it must change.
     pub(super) level: Option<&'static str>,
     /// The JSON Schema compatibility policy that this step sets on the subject, if it must change.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) policy: Option<&'static str>,
-    /// The reason in the `accept` entry by which this version is forced past the compatibility level or a content rule.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) accepted: Option<String>,
-    #[serde(skip)]
-    pub(super) forced_past: ForcedPast,
-    /// For a revert, the number of the older version whose text this step registers again as the latest.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) restores: Option<u32>,
-    /// The reason of the `accept` entry that approves the return to an older version's text.
-    #[serde(skip)]
-    pub(super) revert_reason: Option<String>,
-    /// Whether the registration is forced because the file starts a new major version, which may break compatibility.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub(super) permitted_break: bool,
-    /// Whether the file is forced only because a transitive level would compare it with earlier major versions.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub(super) skips_earlier_majors: bool,
-    /// An existing version that differs from the file only in spelling, as a producer's serializer registers it.
-    #[serde(skip)]
-    pub(super) equivalent: Option<FoundVersion>,
-    /// The version number that the request must name, so that an inlined Avro schema becomes a new version.
-    #[serde(skip)]
-    pub(super) explicit_version: Option<u32>,
-    /// Whether a lookup finds the file's version only without normalizing, although the push would normalize it.
-    #[serde(skip)]
-    pub(super) is_unnormalized: bool,
-    /// Whether the subject's latest version before the push has references.
-    #[serde(skip)]
-    pub(super) had_references: bool,
-    /// The types and documents that the subject's latest version takes from references, and that the file has inside.
-    #[serde(skip)]
-    pub(super) embedded_references: Vec<String>,
-    /// Whether the subject's latest version before the push has data contract rules.
-    #[serde(skip)]
-    pub(super) had_rules: bool,
+    /// What the registry has for the subject. It is kept only until the step is judged.
+    pub(super) state: Option<Rc<SubjectState>>,
+    /// The subject's latest version before the push, or `None` if it had no version.
+    pub(super) before: Option<LatestBefore>,
+    pub(super) purpose: Purpose,
+    pub(super) clearance: Clearance,
     /// The metadata and rules of the subject's configuration and latest version, and those that a new version gets.
-    #[serde(skip)]
     pub(super) registry_rules: Option<Box<RegistryRules>>,
-    /// The fields that the new version starts to encrypt. Once `is_read_back` is set, only those remain that the stored
-    /// rules really encrypt.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    /// The fields that the new version starts to encrypt. After the read-back, only those remain that the stored rules
+    /// really encrypt.
     pub(super) newly_encrypted: Vec<String>,
-    #[serde(skip)]
-    pub(super) is_read_back: bool,
-    #[serde(skip)]
-    pub(super) read_back_error: Option<Failure>,
-    /// Phrases for the parts of this step that the registry has accepted but not stored, such as "the metadata".
-    #[serde(skip)]
-    pub(super) dropped: Vec<String>,
-    /// The name of an encryption rule that the project has for this schema, but that the registry has not stored.
-    #[serde(skip)]
-    pub(super) dropped_encryption: Option<String>,
     /// The warnings that the registry has returned for the dry run of this step.
-    #[serde(skip)]
     pub(super) expected_warnings: Vec<String>,
-    /// The number of the subject's latest version before the push, or `None` if it had no version.
-    pub(super) latest: Option<u32>,
-    pub(super) version: Option<u32>,
-    pub(super) id: Option<u32>,
-    #[serde(rename = "written")]
-    pub(super) is_written: bool,
-    #[serde(rename = "levelWritten")]
-    pub(super) is_level_written: bool,
-    #[serde(flatten, serialize_with = "SchemaReport::serialize_findings")]
+    /// The version that the file has in the registry, once that is known.
+    pub(super) found: Option<FoundVersion>,
+    pub(super) written: Written,
+    pub(super) read_back: ReadBack,
+    /// Phrases for the parts of this step that the registry has accepted but not stored, such as "the metadata".
+    pub(super) dropped: Vec<String>,
     pub(super) report: SchemaReport,
 }
 
-/// The check that a forced registration overrides: the compatibility level, or a content rule.
-#[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
-pub(super) enum ForcedPast {
-    #[strum(serialize = "incompatible")]
-    Level,
-    #[strum(serialize = "against a content rule")]
-    ContentRule,
+/// The latest version of a subject before a push.
+pub(super) struct LatestBefore {
+    pub(super) number: u32,
+    pub(super) has_references: bool,
+    /// The types and documents that this version takes from references, and that the file has inside.
+    pub(super) embedded_references: Vec<String>,
+}
+
+/// Why a step registers its file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// The file is new or edited.
+    Edit,
+    /// The file has the text of this older version, which becomes the latest again.
+    Restore(u32),
+    /// The file equals this version apart from a producer's spelling, so a lookup of the file finds nothing yet.
+    OwnSpelling(FoundVersion),
+    /// The Avro file gets its types inline. A registry takes that for a new version only under this number.
+    Inline(u32),
+}
+
+/// Whether a step may write its version, and why it is forced if it is.
+#[derive(Clone)]
+pub(super) enum Clearance {
+    /// The version has not passed the gate.
+    Withheld,
+    Plain(Cleared),
+    /// The registry would refuse the version for `obstacle`, and an approval with this `reason` forces it.
+    Approved {
+        cleared: Cleared,
+        obstacle: Obstacle,
+        reason: String,
+    },
+    /// The file starts a new major version, and is forced because that may break compatibility.
+    NewMajor(Cleared),
+    /// The file is forced only because a transitive level would compare it with earlier major versions.
+    WithinMajor(Cleared),
+}
+
+/// What a step has written so far.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Written {
+    Nothing,
+    Settings,
+    Version,
+    SettingsAndVersion,
+}
+
+/// What is known about the rules that the registry has stored for a step.
+pub(super) enum ReadBack {
+    NotMade,
+    /// The stored version has all encryption rules of the project.
+    Confirmed,
+    /// The stored version lacks the encryption rule of this name.
+    LacksEncryption(String),
+    Failed(Failure),
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct StepJson<'a> {
+    subject: &'a str,
+    file: &'a str,
+    action: Action,
+    level: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    policy: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    accepted: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    restores: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    permitted_break: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    skips_earlier_majors: Option<bool>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    newly_encrypted: &'a [String],
+    latest: Option<u32>,
+    version: Option<u32>,
+    id: Option<u32>,
+    written: bool,
+    level_written: bool,
+    #[serde(flatten, serialize_with = "SchemaReport::serialize_findings")]
+    report: &'a SchemaReport,
+}
+
+impl Serialize for Step {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let json = StepJson {
+            subject: &self.subject,
+            file: &self.file,
+            action: self.action,
+            level: self.level,
+            policy: self.policy,
+            accepted: if let Clearance::Approved { reason, .. } = &self.clearance { Some(reason) } else { None },
+            restores: self.restores(),
+            permitted_break: matches!(self.clearance, Clearance::NewMajor(_)).then_some(true),
+            skips_earlier_majors: matches!(self.clearance, Clearance::WithinMajor(_)).then_some(true),
+            newly_encrypted: &self.newly_encrypted,
+            latest: self.latest(),
+            version: self.version(),
+            id: self.found.map(|found| found.id),
+            written: self.written.has_version(),
+            level_written: self.written.has_settings(),
+            report: &self.report,
+        };
+        json.serialize(serializer)
+    }
+}
+
+impl Clearance {
+    pub(super) fn cleared(&self) -> Option<Cleared> {
+        match self {
+            Self::Withheld => None,
+            Self::Plain(cleared)
+            | Self::Approved { cleared, .. }
+            | Self::NewMajor(cleared)
+            | Self::WithinMajor(cleared) => Some(*cleared),
+        }
+    }
+}
+
+impl Written {
+    pub(super) fn has_version(self) -> bool {
+        matches!(self, Self::Version | Self::SettingsAndVersion)
+    }
+
+    fn has_settings(self) -> bool {
+        matches!(self, Self::Settings | Self::SettingsAndVersion)
+    }
+
+    pub(super) fn with_version(self) -> Self {
+        if self.has_settings() { Self::SettingsAndVersion } else { Self::Version }
+    }
+
+    pub(super) fn without_version(self) -> Self {
+        if self.has_settings() { Self::Settings } else { Self::Nothing }
+    }
 }
 
 impl Step {
@@ -129,32 +213,44 @@ impl Step {
             action: Action::Create,
             level: None,
             policy: None,
-            accepted: None,
-            forced_past: ForcedPast::Level,
-            restores: None,
-            revert_reason: None,
-            permitted_break: false,
-            skips_earlier_majors: false,
-            equivalent: None,
-            explicit_version: None,
-            is_unnormalized: false,
-            had_references: false,
-            embedded_references: Vec::new(),
-            had_rules: false,
+            state: None,
+            before: None,
+            purpose: Purpose::Edit,
+            clearance: Clearance::Withheld,
             registry_rules: None,
             newly_encrypted: Vec::new(),
-            is_read_back: false,
-            read_back_error: None,
-            dropped: Vec::new(),
-            dropped_encryption: None,
             expected_warnings: Vec::new(),
-            latest: None,
-            version: None,
-            id: None,
-            is_written: false,
-            is_level_written: false,
+            found: None,
+            written: Written::Nothing,
+            read_back: ReadBack::NotMade,
+            dropped: Vec::new(),
             report: SchemaReport::default(),
         }
+    }
+
+    /// Returns the number of the subject's latest version before the push, or `None` if it had no version.
+    pub(super) fn latest(&self) -> Option<u32> {
+        self.before.as_ref().map(|before| before.number)
+    }
+
+    /// Returns the number of the file's version in the registry, once that is known.
+    pub(super) fn version(&self) -> Option<u32> {
+        self.found.map(|found| found.version)
+    }
+
+    /// Returns the older version whose text this step makes the latest again, if it does.
+    pub(super) fn restores(&self) -> Option<u32> {
+        if let Purpose::Restore(version) = self.purpose { Some(version) } else { None }
+    }
+
+    /// Returns the existing version that differs from the file only in a producer's spelling, if the step is for one.
+    pub(super) fn equivalent(&self) -> Option<FoundVersion> {
+        if let Purpose::OwnSpelling(found) = self.purpose { Some(found) } else { None }
+    }
+
+    /// Returns whether the request of this step has the member `version`.
+    pub(super) fn names_version(&self) -> bool {
+        matches!(self.purpose, Purpose::Restore(_) | Purpose::Inline(_))
     }
 
     /// Returns the subject that the registry really writes to: the step's own, or its target if that is an alias.
@@ -170,16 +266,16 @@ impl Step {
 
     /// Returns whether the step is not forced, restores no older text, and has no equivalent version from a producer.
     pub fn is_routine(&self) -> bool {
-        !self.is_forced() && self.restores.is_none() && self.equivalent.is_none()
+        !self.is_forced() && matches!(self.purpose, Purpose::Edit | Purpose::Inline(_))
     }
 
     /// Returns whether the registry has failed to store an encryption rule of this step. No further push can mend that.
     pub fn has_dropped_encryption(&self) -> bool {
-        self.dropped_encryption.is_some()
+        matches!(self.read_back, ReadBack::LacksEncryption(_))
     }
 
     pub(super) fn is_forced(&self) -> bool {
-        self.accepted.is_some() || self.permitted_break || self.skips_earlier_majors
+        self.clearance.cleared().is_some_and(Cleared::is_forced)
     }
 
     /// Returns whether this step is planned to register a new version.
@@ -187,17 +283,13 @@ impl Step {
         matches!(self.action, Action::Create | Action::Update)
     }
 
-    fn purpose(&self) -> &'static str {
-        if self.permitted_break {
-            ", as a break that its version number permits"
-        } else if self.skips_earlier_majors {
-            ", compared only within its major version"
-        } else if self.explicit_version.is_some() {
-            ", with its types inline"
-        } else if self.equivalent.is_some() {
-            ", so that a lookup finds it"
-        } else {
-            ""
+    fn describe_purpose(&self) -> &'static str {
+        match (&self.clearance, self.purpose) {
+            (Clearance::NewMajor(_), _) => ", as a break that its version number permits",
+            (Clearance::WithinMajor(_), _) => ", compared only within its major version",
+            (_, Purpose::Inline(_)) => ", with its types inline",
+            (_, Purpose::OwnSpelling(_)) => ", so that a lookup finds it",
+            (_, Purpose::Edit | Purpose::Restore(_)) => "",
         }
     }
 
@@ -212,8 +304,10 @@ impl Step {
 
     pub(super) fn mark_refused(&mut self) {
         self.action = Action::Refused;
-        self.accepted = None;
-        self.restores = None;
+        self.clearance = Clearance::Withheld;
+        if self.restores().is_some() {
+            self.purpose = Purpose::Edit;
+        }
         self.newly_encrypted.clear();
     }
 
@@ -260,8 +354,11 @@ impl Step {
         let action = self.describe_action(style);
         let settings = if self.is_change() { self.settings().collect() } else { Vec::new() };
         let settings = settings.into_iter().map(|setting| format!("set the {setting}"));
-        let restores = self.restores.map(|version| format!("the text of version {version} becomes the latest again"));
-        let accepted = self.accepted.as_ref().map(|reason| format!("{}, and accepted: {reason}", self.forced_past));
+        let restores = self.restores().map(|version| format!("the text of version {version} becomes the latest again"));
+        let accepted = match &self.clearance {
+            Clearance::Approved { obstacle, reason, .. } => Some(format!("{obstacle}, and accepted: {reason}")),
+            _ => None,
+        };
 
         // GitHub would obey the name of a subject that starts with `::`.
         let prefix = if style == Style::Github { "subject " } else { "" };
@@ -271,32 +368,21 @@ impl Step {
             .chain(accepted)
             .map(|line| printable_line(&format!("{prefix}{subject}: {line}")).into_owned());
 
-        let approved_revert = self.restores.zip(self.revert_reason.clone()).map(|(version, reason)| Finding {
-            reason: Some(reason),
-            ..Finding::new("OLDER_VERSION", format!("The file returns to version {version}."))
-        });
-        headings
-            .chain(explained_lines(
-                file,
-                self.report.all_findings().chain(&approved_revert),
-                &self.report.advice,
-                style,
-            ))
-            .collect()
+        headings.chain(explained_lines(file, self.report.all_findings(), &self.report.advice, style)).collect()
     }
 
     /// Returns the words for this step's action in the printed plan, such as "create from order.avsc". Returns `None`
     /// for an unchanged file.
     fn describe_action(&self, style: Style) -> Option<String> {
         let Self { subject, file, .. } = self;
-        let version = self.version.unwrap_or_default();
-        let latest = self.latest.unwrap_or_default();
+        let version = self.version().unwrap_or_default();
+        let latest = self.latest().unwrap_or_default();
 
         let from =
             if style.is_for_person() && file.ends_with(subject) { String::new() } else { format!(" from {file}") };
         match self.action {
             Action::Create => Some(format!("create{from}")),
-            Action::Update => Some(format!("update{from}{}", self.purpose())),
+            Action::Update => Some(format!("update{from}{}", self.describe_purpose())),
             Action::Unchanged => None,
             Action::Older => Some(format!("{file} equals version {version}, but the latest stays {latest}")),
             Action::Refused if from.is_empty() => Some("refused".to_owned()),
@@ -307,10 +393,10 @@ impl Step {
     /// Returns a line that says which settings and which version this step has written, or `None` if it has written
     /// nothing.
     pub fn written(&self) -> Option<String> {
-        let numbers = self.version.zip(self.id).map(|(version, id)| format!("version {version}, id {id}"));
-        let version = self.is_written.then(|| numbers.unwrap_or_else(|| "a version".to_owned()));
+        let numbers = self.found.map(|FoundVersion { version, id, .. }| format!("version {version}, id {id}"));
+        let version = self.written.has_version().then(|| numbers.unwrap_or_else(|| "a version".to_owned()));
 
-        let mut parts = if self.is_level_written { self.settings().collect() } else { Vec::new() };
+        let mut parts = if self.written.has_settings() { self.settings().collect() } else { Vec::new() };
         parts.extend(version);
         (!parts.is_empty())
             .then(|| printable_line(&format!("wrote {}: {}", self.subject, parts.join(", "))).into_owned())

@@ -1,23 +1,16 @@
-//! Warns of the harm in versions that a registry accepts: lost values, an ended encryption, or references that some
-//! consumers cannot follow.
+//! The warnings of a push about files and references, such as references that some consumers cannot follow.
 
-use super::forcing::RegistryVerdict;
-use super::levels::unchecked_of_many;
 use super::status::FileLookup;
 use super::{Action, Push, Step};
 use crate::files::input::json::quoted;
 use crate::files::input::type_list;
-use crate::files::text::LinkedSchema;
-use crate::project::config::settings::Settings;
 use crate::project::graph::SchemaNode;
-use crate::review::registered::{self, is_denied_or_missing};
-use crate::review::{ConfiguredSubject, Finding, find_losses, review_contract};
+use crate::review::registered;
 use crate::review::{count_and_name, warn_of_misspelt_logical_types};
 use registrar_api::Schema;
 use registrar_client::{Failure, Reporter, calls};
+use registrar_formats::review::ProducerAdvice;
 use registrar_formats::review::links;
-use registrar_formats::review::{Checks, ProducerAdvice};
-use registrar_formats::succession::Reach;
 use registrar_model::SchemaType;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -49,60 +42,6 @@ pub(super) fn find_embedded_references(unit: &SchemaNode, latest: &Schema<'_>) -
 }
 
 impl Push<'_> {
-    /// Compares a schema with the versions of a subject, and returns a warning for each data loss that it would cause.
-    /// Further warnings say what could not be checked.
-    pub(super) async fn find_subject_losses(
-        &self,
-        subject: &str,
-        schema: &LinkedSchema,
-        settings: &Settings,
-        reach: Reach,
-    ) -> Result<Vec<Finding>, Failure> {
-        let history = ConfiguredSubject::read(self.client, subject, settings).await?.history(schema, reach).await?;
-        find_losses(&history, Checks::Losses, &self.review)
-    }
-
-    /// Adds warnings to the report of a new version: about its data losses, and about risks that a registry accepts,
-    /// such as a misplaced tag. For the command `push`, the end of a field's encryption is a finding instead, which
-    /// fails the step.
-    pub(super) async fn add_losses_and_hazards(
-        &self,
-        step: &mut Step,
-        verdict: RegistryVerdict,
-    ) -> Result<(), Failure> {
-        let unit = &self.graph.units[step.unit];
-        let warn_unchecked = |what: &str, why: &Failure| {
-            let alone = format!("{} is not checked for {what}: {why}", step.file);
-            self.warnings.add(&step.file, alone, "files", unchecked_of_many(what, why));
-        };
-
-        // A refused version has been compared already, and so has one of a series.
-        if step.latest.is_some() && unit.settings.version.is_none() && verdict == RegistryVerdict::Passes {
-            match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings, Reach::Verdict).await {
-                Err(why) if is_denied_or_missing(&why) => warn_unchecked("lost values", &why),
-                losses => step.report.warnings = losses?,
-            }
-        }
-
-        let has_explicit_version = step.restores.is_some() || step.explicit_version.is_some();
-        let contract =
-            match review_contract(self.client, &step.subject, &unit.schema, &unit.settings, has_explicit_version).await
-            {
-                Err(why) if is_denied_or_missing(&why) && !step.had_rules => {
-                    warn_unchecked("its tags and rules", &why);
-                    return Ok(());
-                }
-                contract => contract?,
-            };
-        step.newly_encrypted = contract.newly_encrypted;
-
-        let is_refusal = |hazard: &Finding| self.is_push_command && hazard.is_refused_hazard();
-        let (refusing_hazards, warnings): (Vec<_>, Vec<_>) = contract.warnings.into_iter().partition(is_refusal);
-        step.report.warnings.extend(warnings);
-        step.report.findings.extend(refusing_hazards.into_iter().map(|hazard| Finding { is_warning: false, ..hazard }));
-        Ok(())
-    }
-
     /// Warns if an imported Protobuf file gets a new version that only adds metadata or rules to an existing one.
     ///
     /// A Protobuf serializer looks up each import without metadata or rules. It therefore gets the existing version
@@ -112,7 +51,8 @@ impl Push<'_> {
         let has_contract = settings.metadata.is_some() || settings.rules.is_some();
         let is_imported =
             || self.graph.units.iter().any(|unit| unit.imports.iter().any(|(_, import)| *import == step.unit));
-        if schema.own.schema_type != SchemaType::Protobuf || !has_contract || step.latest.is_none() || !is_imported() {
+        if schema.own.schema_type != SchemaType::Protobuf || !has_contract || step.latest().is_none() || !is_imported()
+        {
             return Ok(());
         }
 
@@ -135,14 +75,17 @@ impl Push<'_> {
 
     pub(super) fn warn_of_first_references(&self, plan: &[Step]) {
         let mut subjects = BTreeSet::new();
-        for step in plan.iter().filter(|step| step.adds_version() && !step.had_references) {
+        for step in plan
+            .iter()
+            .filter(|step| step.adds_version() && !step.before.as_ref().is_some_and(|before| before.has_references))
+        {
             let unit = &self.graph.units[step.unit];
             if unit.schema.own.schema_type == SchemaType::Avro
                 && !unit.imports.is_empty()
                 && unit.settings.inline.is_none()
             {
                 // A subject with versions may have consumers already, so such subjects are named first.
-                subjects.insert((step.latest.is_none(), step.subject.as_str()));
+                subjects.insert((step.latest().is_none(), step.subject.as_str()));
             }
         }
 
@@ -154,8 +97,11 @@ impl Push<'_> {
 
     /// Warns of each subject whose new version has a type inside that its latest version takes from a reference.
     pub(super) fn warn_of_lost_references(&self, plan: &[Step]) {
-        for step in plan.iter().filter(|step| step.adds_version() && !step.embedded_references.is_empty()) {
-            let types = step.embedded_references.join(", ");
+        for step in plan.iter().filter(|step| step.adds_version()) {
+            let Some(before) = step.before.as_ref().filter(|before| !before.embedded_references.is_empty()) else {
+                continue;
+            };
+            let types = before.embedded_references.join(", ");
             let is_avro = self.graph.units[step.unit].schema.own.schema_type == SchemaType::Avro;
             let remedy = if is_avro {
                 "to keep the reference, write only the type's name, or else set `inline = true` in registrar.toml"
@@ -177,7 +123,7 @@ impl Push<'_> {
             "unless the owner agrees, ask the owner to push, or replace your copy with the owner's file";
 
         let is_copy = |step: &&Step| self.graph.units[step.unit].settings.is_copy;
-        for step in plan.iter().filter(is_copy).filter(|step| step.adds_version() && step.latest.is_some()) {
+        for step in plan.iter().filter(is_copy).filter(|step| step.adds_version() && step.latest().is_some()) {
             let alone = format!(
                 "{} gets a new version from {}, which is a copy of another team's file; {REMEDY}",
                 step.subject, step.file
@@ -193,7 +139,7 @@ impl Push<'_> {
         let files_with = |action: Action| {
             let is_meant = |step: &&Step| {
                 let unit = &self.graph.units[step.unit];
-                step.action == action && step.latest.is_some() && unit.settings.is_copy && unit.has_listed_subjects
+                step.action == action && step.latest().is_some() && unit.settings.is_copy && unit.has_listed_subjects
             };
             let files: BTreeSet<_> = plan.iter().filter(is_meant).map(|step| step.file.as_str()).collect();
             (!files.is_empty()).then(|| count_and_name(&Vec::from_iter(files), "files", reporter))
@@ -244,7 +190,7 @@ impl Push<'_> {
             }
             let remedy = match type_list::only_record(&own.text) {
                 Some(_) => "set `unwrap_type_lists = true` at the top of registrar.toml",
-                None if step.latest.is_none() => "end `files` of its rule with #TYPE",
+                None if step.latest().is_none() => "end `files` of its rule with #TYPE",
                 // A union of several events that has been in use is meant.
                 None => continue,
             };
@@ -258,7 +204,9 @@ impl Push<'_> {
     pub(super) fn warn_of_unnormalized(&self, plan: &[Step]) {
         let is_affected = |step: &&Step| {
             let unit = &self.graph.units[step.unit];
-            step.is_unnormalized && !unit.settings.is_copy && unit.settings.normalize.is_none()
+            step.found.is_some_and(|found| found.is_unnormalized)
+                && !unit.settings.is_copy
+                && unit.settings.normalize.is_none()
         };
         let mut files: Vec<_> = plan.iter().filter(is_affected).map(|step| &step.file).collect();
         files.sort();

@@ -2,8 +2,10 @@
 
 use super::{FoundVersion, Plan, PlanError, Push, Registration, Step};
 use crate::review::registered::cause_first;
+use crate::review::{SchemaResult, force_if_refused};
 use http::StatusCode;
-use registrar_client::{ErrorKind, Failure, Transport, calls};
+use registrar_client::{ErrorKind, Failure, Transport};
+use registrar_explain::judge::Cleared;
 use serde_json::Value;
 
 impl Push<'_> {
@@ -30,7 +32,7 @@ impl Push<'_> {
         Box::pin(self.mark_rollback(step)).await?;
         // The plan found this schema only in a producer's spelling. If its imports have kept their existing versions
         // since then, a lookup may now find the file itself.
-        if step.equivalent.is_some()
+        if step.equivalent().is_some()
             && let Some(existing_version) = self.lookup(step).find().await?
             && !existing_version.is_unnormalized
         {
@@ -43,23 +45,30 @@ impl Push<'_> {
         if let Some((sent_registration, existing_version)) = self.registrations.borrow().get(&step.target())
             && *sent_registration == registration
         {
-            step.is_written = true;
+            step.written = step.written.with_version();
             self.record_version(step, *existing_version);
             return Ok(());
         }
-        self.register(step, registration).await
+        let mut cleared = step.clearance.cleared().ok_or("the version has not been judged")?;
+        // No dry run could tell what the registry says to a numbered file after the earlier ones.
+        let may_be_refused = matches!(step.report.verdict, SchemaResult::New | SchemaResult::Accepted);
+        if unit.settings.version.is_some() && may_be_refused && !cleared.is_forced() && self.is_known_registrar.get() {
+            cleared = force_if_refused(self.client, &step.subject, &registration.body, cleared).await?;
+        }
+        self.register(step, registration, cleared).await
     }
 
     /// Sends a step's registration, records the resulting version, and checks what the registry has stored.
     ///
-    /// `step.equivalent` is an existing version that differs from the file only in spelling. If the caller may not
-    /// write to the subject, the step uses that version instead of failing.
-    async fn register(&self, step: &mut Step, registration: Registration) -> Result<(), Failure> {
-        let call = calls::register(&step.subject, registration.body.clone())
-            .flag("force", step.is_forced())
-            .with_each("ifLatest", self.compared_version(step).await?)
+    /// If a version differs from the file only in spelling, and the caller may not write to the subject, the step uses
+    /// that version instead of failing.
+    async fn register(&self, step: &mut Step, registration: Registration, cleared: Cleared) -> Result<(), Failure> {
+        let compared_version = if cleared.is_forced() { Some(self.compared_version(step).await?) } else { None };
+        let call = cleared
+            .registration(&step.subject, registration.body.clone())
+            .with_each("ifLatest", compared_version)
             .flag("normalize", registration.is_normalized);
-        let response = match (self.client.call(call.whole()).await, step.equivalent) {
+        let response = match (self.client.call(call.whole()).await, step.equivalent()) {
             (
                 Err(Failure { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }),
                 Some(equivalent),
@@ -71,7 +80,7 @@ impl Push<'_> {
         };
 
         // If the caller may only read, registrar returns the existing version that differs only in spelling.
-        if let Some(equivalent) = step.equivalent
+        if let Some(equivalent) = step.equivalent()
             && response["id"] == equivalent.id
         {
             self.keep_equivalent(
@@ -82,14 +91,14 @@ impl Push<'_> {
             return Ok(());
         }
 
-        step.is_written = true;
+        step.written = step.written.with_version();
         step.pass_on(response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str), &self.warnings);
 
         let read_number = |name: &str| response[name].as_u64().and_then(|number| u32::try_from(number).ok());
         // Most registries answer a registration with the id alone.
         let stored_version = match read_number("version").zip(read_number("id")) {
             Some((version, id)) => FoundVersion::new(version, id),
-            None if step.restores.is_some() || step.explicit_version.is_some() => self.restored(step).await?,
+            None if step.names_version() => self.restored(step).await?,
             None => self.find_registered(step, read_number("id")).await?,
         };
 

@@ -1,71 +1,43 @@
-//! The layer that compares schemas with their earlier versions and reports the findings. `check`, `lint` and `push` use
-//! it.
+//! The layer that judges schemas against their earlier versions and reports the findings. Every command that checks or
+//! writes a version uses it.
+//!
+//! Its folders have one job each, and each uses only those before it:
+//!
+//! 1. `report` holds findings, and prints them.
+//! 2. `history` reads the earlier versions of a schema from files, Git or a registry.
+//! 3. `judging` shows them to the judge of the crate `explain`, and takes its problems through the gate.
 
-mod approval;
-mod comparer;
-mod compatible;
-mod completion;
-mod finding;
-mod fix;
-mod grouped_warnings;
-mod hazards;
-mod history;
-mod history_gaps;
-mod history_reader;
-mod idle_rules;
-mod level_violation;
-mod lint;
-mod locate;
-mod logical_types;
-mod losses;
-mod moved_types;
-pub(crate) mod own_text;
-mod pairing;
-mod printing;
-mod refusals;
-pub mod registered;
-mod repair;
-mod repeats;
+pub(crate) mod history;
+mod judging;
 mod report;
-mod report_json;
-mod revision;
-mod spelling;
-mod subject;
-mod subject_history;
-mod subject_match;
-mod successive;
-mod unapplied_rules;
-mod undelete;
-mod verdict;
-pub(crate) mod version_order;
-mod violations;
 
-pub(crate) use approval::{Approval, with_exposed_fields};
-pub use finding::{Finding, Place};
-pub use fix::FixError;
-pub(crate) use grouped_warnings::{GroupedWarnings, count_and_name};
-pub use hazards::find_subject_hazards;
-pub(crate) use hazards::{RuledSchema, newly_encrypted, review_contract, rules_of};
-pub use history::{Histories, History, Purpose, against_sets};
-pub(crate) use idle_rules::IdleRules;
-pub use level_violation::find_level_violation;
-pub(crate) use level_violation::{consequence_of_violation, violation_warning};
-pub use lint::Linter;
-pub use logical_types::warn_of_misspelt_logical_types;
-pub(crate) use losses::find_losses;
-pub(crate) use printing::explained_lines;
-pub use printing::{Style, annotation};
-pub use refusals::refusals;
-pub use report::{SchemaReport, SchemaResult};
-pub use revision::Revision;
-pub use subject::SubjectCheck;
-pub(crate) use subject::breaks_rules;
-pub(crate) use subject_history::ConfiguredSubject;
-pub use successive::{AddedVersions, SuccessiveVersions};
-pub(crate) use unapplied_rules::{ForeignRules, RegistryRules, SubjectRules, UnappliedRules, may_have_tags};
-pub use undelete::explain_undelete;
-pub use verdict::Review;
-
-pub(crate) use compatible::is_compatible;
-pub(crate) use spelling::VERSION_PROPERTY;
-pub use spelling::{compare_spelling, has_java_strings};
+pub use history::comparison::{Histories, against_sets};
+pub(crate) use history::compatible::is_compatible;
+pub(crate) use history::contract::{RuledSchema, rules_of};
+pub use history::refusals::refusals;
+pub use history::registered;
+pub use history::revision::Revision;
+pub use history::spelling::{VERSION_PROPERTY, compare_spelling, has_java_strings};
+pub use history::subject_state::SubjectState;
+pub use history::versions::History;
+pub(crate) use judging::approval::ImportedFiles;
+pub(crate) use judging::hazards::newly_encrypted;
+pub(crate) use judging::idle_rules::IdleRules;
+pub use judging::level_violation::find_level_violation;
+pub(crate) use judging::level_violation::{consequence_of_violation, violation_warning};
+pub use judging::logical_types::warn_of_misspelt_logical_types;
+pub use judging::opinion::Opinion;
+pub(crate) use judging::opinion::try_dry_run;
+pub use judging::request::Request;
+pub use judging::review::{Baseline, LintOptions, Review};
+pub(crate) use judging::subject_check::Effect;
+pub use judging::subject_check::{Obstacle, Outcome, SubjectCheck};
+pub use judging::successive::{AddedVersions, SuccessiveVersions, force_if_refused};
+pub(crate) use judging::unapplied_rules::{ForeignRules, RegistryRules, SubjectRules, UnappliedRules, may_have_tags};
+pub use judging::undelete::explain_undelete;
+pub use report::finding::Finding;
+pub use report::fix::FixError;
+pub(crate) use report::grouped_warnings::{GroupedWarnings, count_and_name};
+pub(crate) use report::printing::explained_lines;
+pub use report::printing::{Style, annotation};
+pub use report::schema_report::{SchemaReport, SchemaResult};

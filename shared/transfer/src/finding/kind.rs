@@ -24,6 +24,8 @@ pub(crate) enum FindingKind {
     Name,
     Older,
     Reference,
+    /// `apply` refuses a version that the level allows, as when it corrupts values.
+    Refused,
     Register,
     Text,
     Version,
@@ -49,6 +51,7 @@ impl FindingKind {
             Self::Name => "name",
             Self::Older => "older",
             Self::Reference => "reference",
+            Self::Refused => "refused",
             Self::Register => "register",
             Self::Text => "text",
             Self::Version => "version",

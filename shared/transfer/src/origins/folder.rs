@@ -293,6 +293,9 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
         if inventory.insert(VersionKey::new(&scope, number), version).is_some() {
             return Err(at(file)("another file has this version"));
         }
+        if matches!(ids, FolderIds::Unused(_)) {
+            inventory.files.insert(VersionKey::new(&scope, number), file.clone());
+        }
     }
 
     if let Some(number) = versions.keys().next() {

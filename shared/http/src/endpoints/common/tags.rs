@@ -53,5 +53,6 @@ pub(crate) fn request(value: Value<'_>) -> Result<TagRequest, BodyError> {
         rule_set: members.get("ruleSet", rule_set::read)?,
         rules_to_merge: members.get("rulesToMerge", rule_set::read)?,
         rules_to_remove: members.get("rulesToRemove", |value| list(value, string))?,
+        force: false,
     })
 }

@@ -23,7 +23,7 @@ use registrar_api::ErrorCode::{
     VersionNotSoftDeleted, VersionSoftDeleted,
 };
 use registrar_model::SchemaType;
-use registrar_registry::{RegisterOptions, VersionFilter, VersionOptions};
+use registrar_registry::{RegisterOptions, TagRequest, VersionFilter, VersionOptions};
 
 const GROUP: &str = "Versions";
 
@@ -257,7 +257,7 @@ pub(crate) static TAG: Route = Route::post(
 )
 .writes()
 .timeout(REGISTER_TIMEOUT)
-.query(&[&NO_DRY_RUN])
+.query(&[&FORCE_REGISTER, &NO_DRY_RUN, &IF_LATEST])
 .body(
     &TAG_REQUEST,
     r#"{"tagsToAdd":[{"schemaEntity":{"entityPath":"Order.id","entityType":"sr_field"},"tags":["PII"]}]}"#,
@@ -278,7 +278,8 @@ pub(crate) static TAG: Route = Route::post(
 ]);
 
 async fn tag(call: Call) -> HandlerResult {
-    let request = call.read("tagSchema.request", tags::request)?;
+    let request =
+        TagRequest { force: call.query.flag(&FORCE_REGISTER), ..call.read("tagSchema.request", tags::request)? };
     let registered = call.registry().tag_version(&call.subject(), call.version()?, request).await?;
     Ok(HandlerOutput { warning: warnings::about_losses(&registered), ..json(&show_registered(&registered))? })
 }

@@ -479,6 +479,12 @@ impl Project {
         self.settings(schema, schema.path().parent().unwrap_or(schema.path()))
     }
 
+    /// Returns the settings that `registrar.toml` gives the file at `path`.
+    pub fn settings_at(&self, path: &Path) -> Result<Settings, Failure> {
+        let file = real_path(path)?;
+        Ok(self.settings(RuleTarget::from(file.as_path()), file.parent().unwrap_or(&file)))
+    }
+
     fn line_of<T>(&self, value: &Spanned<T>) -> usize {
         let line_ends = self.line_ends.get_or_init(|| self.text.match_indices('\n').map(|(end, _)| end).collect());
         line_ends.partition_point(|&end| end < value.span().start) + 1

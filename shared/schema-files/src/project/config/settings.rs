@@ -147,15 +147,17 @@ impl Settings {
         digest(inlined.as_ref().or(old), new, &self.exposed_fields)
     }
 
-    /// Returns the reason of the `accept` entry whose digest approves exactly the change from `old` to `schema`.
-    pub fn acceptance(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<&str> {
-        let file = self.name.as_ref().filter(|file| self.accepted.has_file(file))?;
-        self.accepted.reason(file, &self.digest(old, schema))
+    /// Returns whether an `accept` entry names the schema's file.
+    pub(crate) fn has_entries(&self) -> bool {
+        self.name.as_ref().is_some_and(|file| self.accepted.has_file(file))
     }
 
-    /// Returns advice with the `accept` entry that would approve this change, or `None` without a `registrar.toml`.
-    pub fn how_to_accept(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<String> {
-        Some(format!("if this is intended, {}", self.accepted.form.instruction(&[self.accept_entry(old, schema)?])))
+    /// Returns the reason of the `accept` entry whose digest approves exactly the change from `old` to `schema`.
+    pub fn acceptance(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<&str> {
+        if !self.has_entries() {
+            return None;
+        }
+        self.accepted.reason(self.name.as_ref()?, &self.digest(old, schema))
     }
 
     /// Returns the `accept` entry that would approve the whole change from `old` to `schema`, or `None` without a

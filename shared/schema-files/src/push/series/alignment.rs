@@ -8,7 +8,7 @@ use crate::files::text::LinkedSchema;
 use crate::project::search::SchemaKey;
 use crate::push::status::FoundVersion;
 use crate::review::compare_spelling;
-use crate::review::own_text::has_own_text_of;
+use crate::review::history::own_text::has_own_text_of;
 use crate::review::registered;
 use registrar_client::{Failure, RegistryClient, calls};
 use registrar_formats::review::Likeness;

@@ -60,8 +60,6 @@ impl<'a> Submission<'a> {
             series: series_graph.map(|graph| Push::of_graph(client, graph, options)),
             imports: Push { is_push_command: false, ..Push::of_graph(client, local.graph, options) },
             settings,
-            has_found_losses: false,
-            newly_encrypted: Vec::new(),
         })
     }
 }

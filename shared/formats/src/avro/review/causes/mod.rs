@@ -279,7 +279,7 @@ impl<'a> CauseFinder<'a> {
             ),
         };
 
-        if prop(&self.reader.node(field.schema).props, "default").is_some() {
+        if field.default.is_none() && prop(&self.reader.node(field.schema).props, "default").is_some() {
             cause.doubt = Some(format!("the default of {name} has no effect inside its type, and belongs beside it"));
         }
         cause.field = Some(field.name.clone());

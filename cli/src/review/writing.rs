@@ -1,0 +1,52 @@
+//! Prints what the judge has found, for the commands that write one version.
+
+use super::hints::note_report;
+use crate::failure::{Exit, Failure};
+use crate::output::{Output, note};
+use registrar_explain::judge::{Approval, Cleared};
+use registrar_schema_files::review::{Finding, Outcome, SchemaReport, SchemaResult};
+use serde_json::json;
+
+/// Returns the permission to write. If the schema is refused, it prints the report, and fails with the exit status 3.
+pub(crate) fn cleared_or_refused(outcome: &Outcome, output: Output) -> Result<Cleared, Failure> {
+    if let Some(cleared) = outcome.cleared {
+        return Ok(cleared);
+    }
+
+    let report = &outcome.report;
+    if matches!(output, Output::Json) {
+        output.show(&json!(report), "")?;
+    }
+    note_report(report);
+    Err(Exit::Finding.because(format!("{}; nothing is written", why_refused(report))))
+}
+
+/// Returns the cause of a refusal in a few words.
+pub(crate) fn why_refused(report: &SchemaReport) -> &'static str {
+    match report.verdict {
+        SchemaResult::Incompatible => "the schema is incompatible with an earlier version",
+        SchemaResult::Invalid => "the schema is invalid",
+        _ if !report.violations.is_empty() => "the schema breaks content rules",
+        _ => "the schema is refused",
+    }
+}
+
+/// Returns a `warning:` line for each finding of a schema that has passed: first the approved ones, then the others.
+pub(crate) fn passed_lines(report: &SchemaReport) -> Vec<String> {
+    let line = |finding: &Finding| match finding.approval() {
+        Some(Approval::Force) => format!("warning: forced past: {}", finding.summary()),
+        Some(_) => format!("warning: accepted: {}", finding.summary()),
+        None => format!("warning: {}", finding.summary()),
+    };
+    report.accepted.iter().chain(&report.warnings).filter(|finding| !finding.is_repeat()).map(line).collect()
+}
+
+/// Prints the findings of a schema that has passed, and those `warnings` of the registry that do not repeat them.
+pub(crate) fn note_passed<'w>(report: &SchemaReport, warnings: impl IntoIterator<Item = &'w str>) {
+    for line in passed_lines(report) {
+        note(&line);
+    }
+    for warning in warnings.into_iter().filter(|warning| !report.is_repeated_by(warning)) {
+        note(&format!("warning: {warning}"));
+    }
+}

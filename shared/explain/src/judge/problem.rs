@@ -1,0 +1,227 @@
+//! `Problem`, all that can be wrong with a schema change, and the one match that says which problems refuse it.
+
+use crate::explanation::Explanation;
+use crate::hazards::{Hazard, HazardKind};
+use registrar_api::Violation;
+use registrar_formats::review::{Direction, FindingIds, LossKind, NamedHarms, Site};
+use registrar_model::Level;
+
+/// One thing that is wrong with a schema change, or that could not be ruled out.
+#[derive(Clone, Debug)]
+pub enum Problem {
+    /// The compatibility level refuses the change.
+    Break(Explained),
+    /// The level compares the new version with one in another schema language.
+    OtherLanguage(Against, Direction),
+    /// Valid records fail or are read as other values, although the compatibility check does not say so. The level is
+    /// that of the subject.
+    Loss(Explained, Level),
+    /// Clients would write a field as plain text that they have encrypted so far.
+    Exposure(Hazard),
+    /// A risk in the tags, rules or references that the schemas do not prove to be harmful.
+    Hazard(Hazard),
+    /// A broken lint rule that the caller has asked for.
+    Lint(BrokenRule),
+    /// A broken lint rule that is shown only beside a refusal, so that one approval covers it too.
+    UnaskedLint(BrokenRule),
+    /// A content rule of the registry refuses the schema.
+    ContentRule {
+        /// The registry's report.
+        violation: Violation,
+        /// The same problem as it is found here, with its example and its ids.
+        found: Option<BrokenRule>,
+        /// Whether the registry takes the schema if it is forced.
+        is_forceable: bool,
+    },
+    /// The registry calls the schema incompatible for a reason that only its message gives.
+    RefusedByRegistry(String),
+    /// The schema equals a version before the latest. The text says which.
+    Revert(String),
+    /// The latest version cannot be read or compared. The text says why.
+    Unjudged(String, Level),
+    /// Whether the change ends an encryption cannot be found out. The text says why.
+    EncryptionUnjudged(String),
+    /// Some versions before the latest are not compared. The text names them.
+    LeftOut(String),
+}
+
+/// A break or a loss, with the ids that approve it.
+#[derive(Clone, Debug)]
+pub struct Explained {
+    /// The cause, with an example record if one was found.
+    pub explanation: Explanation,
+    /// The ids that approve this problem.
+    pub harms: NamedHarms,
+    /// The compared version, or `None` for a loss that the new schema has by itself.
+    pub against: Option<Against>,
+}
+
+/// A broken lint rule, with the ids that approve it.
+#[derive(Clone, Debug)]
+pub struct BrokenRule {
+    /// The name of the lint rule, such as `no-default`.
+    pub rule: &'static str,
+    /// The type or field that breaks it.
+    pub path: Option<String>,
+    /// What is wrong.
+    pub message: String,
+    /// The loss of values at the same field, if there is one.
+    pub loss: Option<Explanation>,
+    /// The ids that approve this problem.
+    pub harms: NamedHarms,
+    /// The compared version, or `None` for a rule that needs none.
+    pub against: Option<Against>,
+    /// Whether the mistake is quicker to mend than to approve.
+    pub needs_edit: bool,
+}
+
+/// The earlier version against which a problem is found.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Against {
+    /// The version's name in reports, such as `subject:orders@3`.
+    pub label: String,
+    /// How many versions were given before this one, which is 0 for the newest.
+    pub position: usize,
+    /// Whether this is the latest version.
+    pub age: Age,
+}
+
+/// How the version of a problem relates to the latest one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Age {
+    /// The change is measured from this version.
+    Latest,
+    /// The version precedes the latest.
+    Older,
+    /// The version precedes the latest, which has the same break with it. An earlier change has caused that.
+    Inherited,
+    /// The version is soft-deleted or disabled.
+    Withdrawn,
+}
+
+/// What a problem does to a change. A later variant is the graver one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// The problem is a warning that no approval covers, so that nobody approves it in passing.
+    Notes,
+    /// The problem is a warning. The approval of a refusal beside it covers it too.
+    Warns,
+    /// The problem refuses the change.
+    Refuses(WayPast),
+}
+
+/// What gets a change past a problem that refuses it. A later variant is the harder one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum WayPast {
+    /// An approval does, but none is offered, because an edit is quicker.
+    Edit,
+    /// An approval of the problem does, and so does `--force`.
+    ApprovalOrForce,
+    /// Only an approval of the problem does.
+    Approval,
+    /// Nothing does.
+    None,
+}
+
+impl Severity {
+    /// Returns whether a problem of this severity fails the change, unless it is approved.
+    pub fn refuses(self) -> bool {
+        matches!(self, Self::Refuses(_))
+    }
+}
+
+impl From<Hazard> for Problem {
+    fn from(hazard: Hazard) -> Self {
+        match hazard.kind {
+            HazardKind::EncryptionEnds => Self::Exposure(hazard),
+            HazardKind::EncryptionUnchecked => Self::EncryptionUnjudged(hazard.message),
+            _ => Self::Hazard(hazard),
+        }
+    }
+}
+
+impl Problem {
+    /// Returns whether this problem refuses the change, and what gets past it.
+    pub fn severity(&self) -> Severity {
+        const REFUSES: Severity = Severity::Refuses(WayPast::ApprovalOrForce);
+        match self {
+            Self::Hazard(_) | Self::LeftOut(_) | Self::Unjudged(_, Level::None) => Severity::Notes,
+            Self::Loss(loss, level) if *level != Level::None && loss.is_proven_loss() => REFUSES,
+            Self::Loss(..) | Self::UnaskedLint(_) => Severity::Warns,
+            Self::Lint(BrokenRule { needs_edit: true, .. }) => Severity::Refuses(WayPast::Edit),
+            Self::Break(_)
+            | Self::OtherLanguage(..)
+            | Self::Lint(_)
+            | Self::ContentRule { is_forceable: true, .. }
+            | Self::RefusedByRegistry(_)
+            | Self::Unjudged(..) => REFUSES,
+            Self::Exposure(_) | Self::EncryptionUnjudged(_) | Self::Revert(_) => Severity::Refuses(WayPast::Approval),
+            Self::ContentRule { is_forceable: false, .. } => Severity::Refuses(WayPast::None),
+        }
+    }
+
+    /// Returns the ids that approve this problem. Without any, only the exact texts of the change can be approved.
+    pub fn harms(&self) -> NamedHarms {
+        match self {
+            Self::Break(found) | Self::Loss(found, _) => found.harms.clone(),
+            Self::Lint(rule) | Self::UnaskedLint(rule) | Self::ContentRule { found: Some(rule), .. } => {
+                rule.harms.clone()
+            }
+            Self::Exposure(hazard) => NamedHarms::of_ended_encryption(&hazard.name),
+            Self::OtherLanguage(..)
+            | Self::Hazard(_)
+            | Self::ContentRule { found: None, .. }
+            | Self::RefusedByRegistry(_)
+            | Self::Revert(_)
+            | Self::Unjudged(..)
+            | Self::EncryptionUnjudged(_)
+            | Self::LeftOut(_) => NamedHarms::default(),
+        }
+    }
+
+    /// Returns the cause and the example of a break or a loss, and `None` for any other problem.
+    pub fn explained(&self) -> Option<&Explained> {
+        if let Self::Break(found) | Self::Loss(found, _) = self { Some(found) } else { None }
+    }
+}
+
+impl Explained {
+    pub(super) fn new(explanation: Explanation, against: Option<Against>, ids: &mut FindingIds<'_>) -> Self {
+        let Explanation { cause, direction, is_harmless, .. } = &explanation;
+        let harms =
+            if *is_harmless { ids.of_harmless_break(cause, *direction) } else { ids.of_cause(cause, *direction) };
+        Self { explanation, harms, against }
+    }
+
+    /// Returns the type or field that has changed, if the cause names one.
+    pub(super) fn site(&self) -> Option<&Site> {
+        let site = self.harms.edited_site.as_ref().unwrap_or(&self.explanation.cause.site);
+        (*site != Site::default()).then_some(site)
+    }
+
+    /// Returns whether the schemas prove this loss, for records of a version that is in use.
+    pub fn is_proven_loss(&self) -> bool {
+        let cause = &self.explanation.cause;
+        let age = self.against.as_ref().map_or(Age::Latest, |against| against.age);
+        match cause.loss_kind() {
+            _ if age == Age::Withdrawn || cause.doubt.is_some() => false,
+            Some(LossKind::Undecided | LossKind::NumberNotReserved | LossKind::UnknownSymbol) => false,
+            // Only a third version tells a renamed constant from one that takes the number of another.
+            Some(LossKind::SymbolChanged) => age != Age::Latest || cause.is_about_replaced_enum(),
+            _ => true,
+        }
+    }
+
+    /// Returns this loss as a breach of the lint rule `data-loss`.
+    pub fn into_broken_rule(self) -> BrokenRule {
+        BrokenRule {
+            rule: registrar_formats::review::DATA_LOSS_RULE,
+            path: Some(self.explanation.cause.path()),
+            message: self.explanation.cause.sentence.clone(),
+            loss: Some(self.explanation),
+            harms: self.harms,
+            needs_edit: self.against.is_none(),
+            against: self.against,
+        }
+    }
+}

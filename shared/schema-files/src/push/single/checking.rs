@@ -1,0 +1,77 @@
+//! Judges one file against a subject as a push would, for `check --subject` and `lint --subject`.
+
+use super::Submission;
+use crate::files::text::LinkedSchema;
+use crate::push::status::{FileStatus, FoundVersion};
+use crate::review::{Effect, Opinion, Review, SchemaReport, SubjectCheck, SubjectState, try_dry_run};
+use registrar_api::Validation;
+use registrar_client::Failure;
+
+/// Returns the existing version that a dry run has found for the schema, or `None` if the dry run names none.
+fn existing_version_in(dry_run: &Validation) -> Option<FoundVersion> {
+    if dry_run.is_new != Some(false) {
+        return None;
+    }
+    Some(FoundVersion::new(dry_run.version?, dry_run.id?))
+}
+
+impl Submission<'_> {
+    /// Judges the schema as a push would, and writes nothing. If `review` overrides the level or policy, the registry
+    /// makes no dry run, and its content rules are not applied.
+    pub async fn check(mut self, review: &Review) -> Result<SchemaReport, Failure> {
+        if let Some(mut series) = self.series.take() {
+            return Box::pin(series.check_one_version(&self.subject, review)).await;
+        }
+
+        let client = self.imports.client;
+        let state = SubjectState::read(client, &self.subject).await;
+        let mut check = SubjectCheck::new(client, &state, review).with_settings(self.settings.clone());
+
+        let mut dry_run = None;
+        if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
+            self.imports.plan().await?;
+            let trial = self.trial(&check, self.is_normalized_by_push());
+            if review.level.is_none() && review.policy.is_none() {
+                dry_run = try_dry_run(client, &self.subject, &trial, review.reporter).await?;
+            }
+            check.trial = Some(trial);
+        }
+
+        // The dry run of a known version compares nothing.
+        let schema = self.linked().await?;
+        if let Some(existing) = dry_run.as_ref().and_then(existing_version_in) {
+            dry_run = None;
+            check.effect = self.effect_of_existing(&schema, &state, existing).await?;
+        }
+
+        let body = if dry_run.is_none() { self.body_of_planned() } else { None };
+        check.imports = Some(self.imports.files_with_entries());
+        let outcome = Box::pin(check.decide(&schema, Opinion::of(dry_run.as_ref(), body))).await?;
+        if review.lint.is_some() {
+            outcome.report_unapplied_rules(&schema, &self.settings, review.reporter)?;
+        }
+        Ok(outcome.report)
+    }
+
+    /// Returns what a push does with a file that equals the version `existing`. In a project, it is a revert unless
+    /// that version is the latest.
+    async fn effect_of_existing(
+        &self,
+        schema: &LinkedSchema,
+        state: &SubjectState,
+        existing: FoundVersion,
+    ) -> Result<Effect, Failure> {
+        let settings = &self.settings;
+        let is_of_project = settings.name.is_some() && settings.version.is_none();
+        let Some(latest) = state.latest_number().filter(|_| is_of_project) else { return Ok(Effect::ReturnsExisting) };
+        if !matches!(self.lookup(schema, settings).status_of_found(existing, latest).await?, FileStatus::Older(_)) {
+            return Ok(Effect::ReturnsExisting);
+        }
+
+        let version = existing.version;
+        let origin = self.imports.origin_of_latest(&self.subject).await?;
+        Ok(Effect::Reverts(format!(
+            "the file equals version {version}, which is not the latest, so push would refuse it; {origin}"
+        )))
+    }
+}

@@ -1,0 +1,183 @@
+//! Judges one file against a subject, and registers it with its imports, for `register`, `validate` and `drafts`.
+
+use super::Submission;
+use crate::files::text::LinkedSchema;
+use crate::push::Plan;
+use crate::push::status::FileStatus;
+use crate::push::step::{Action, Step};
+use crate::push::warnings::first_references_warning;
+use crate::review::registered::{cause_first, is_denied_or_missing};
+use crate::review::{Obstacle, Opinion, Outcome, Review, SchemaReport, Style, SubjectCheck, SubjectState, try_dry_run};
+use registrar_api::Validation;
+use registrar_client::{Call, ErrorKind, Failure, Silent, Transport, is_unknown_route};
+use registrar_explain::hazards::encryption_note;
+use registrar_explain::judge::{Approvals, Cleared, Force};
+use registrar_formats::review::DATA_LOSS_RULE;
+use registrar_model::SchemaType;
+use serde_json::Value;
+
+/// The judgment of a submitted schema and of the imports that would be registered before it.
+pub struct JudgedSubmission {
+    /// The outcome for the schema itself.
+    pub outcome: Outcome,
+    imports: Plan,
+    state: SubjectState,
+    trial: Call<Validation>,
+    force: Force,
+}
+
+impl JudgedSubmission {
+    /// Returns the printed plan of the imports that are refused, which is empty if none is.
+    pub fn refused_imports(&self, style: Style) -> Vec<String> {
+        let refused = self.imports.steps().iter().filter(|step| step.action == Action::Refused);
+        refused.flat_map(|step| step.planned(style)).collect()
+    }
+}
+
+impl Submission<'_> {
+    /// Judges the registration of the schema and of its imports, and writes nothing. `--force` covers no import.
+    pub async fn judge(&mut self, normalize: bool, approvals: &Approvals) -> Result<JudgedSubmission, Failure> {
+        let client = self.imports.client;
+        let review = Review { approvals: approvals.clone(), ..Review::new(self.imports.options.reporter) };
+        self.imports.set_approvals(approvals.clone().with_force(Force::No));
+
+        let mut imports = self.imports.plan().await?;
+        Box::pin(self.imports.dry_run(&mut imports)).await?;
+
+        let state = SubjectState::read(client, &self.subject).await;
+        let mut check = SubjectCheck::new(client, &state, &review).with_settings(self.settings_of_registration());
+        let trial = self.trial(&check, normalize);
+        check.trial = Some(trial.clone());
+        check.imports = Some(self.imports.files_with_entries());
+
+        let mut schema = self.linked().await?;
+        if self.body().is_none() {
+            schema.registered.clone_from(&self.given);
+        }
+        let mut outcome = Box::pin(self.decide(&check, &schema, &trial)).await?;
+
+        let force = approvals.force();
+        if force == Force::Given && outcome.obstacle == Some(Obstacle::Unforceable) {
+            // A registrar that withholds its dry run may still force, and any other registry says no itself.
+            outcome.cleared = outcome.cleared.map(Cleared::forced);
+        } else {
+            self.imports.refuse_unforceable(&mut outcome, &self.subject, &self.schema.own.label, normalize);
+        }
+        Ok(JudgedSubmission { outcome, imports, state, trial, force })
+    }
+
+    async fn decide(
+        &self,
+        check: &SubjectCheck<'_>,
+        schema: &LinkedSchema,
+        trial: &Call<Validation>,
+    ) -> Result<Outcome, Failure> {
+        if self.schema.own.fault.is_some() {
+            return check.decide(schema, Opinion::Unknown).await;
+        }
+
+        let dry_run = try_dry_run(check.client, &self.subject, trial, &Silent).await?;
+        let may_be_normalized = schema.own.schema_type == SchemaType::Protobuf && check.state.latest_number().is_some();
+        let is_registered = match dry_run.as_ref().and_then(|dry_run| dry_run.is_new) {
+            Some(false) => true,
+            // `register` also finds a Protobuf file that the subject has only in its normalized form.
+            Some(true) if !may_be_normalized => false,
+            _ => match self.lookup(schema, &check.settings).find().await {
+                Err(why) if is_denied_or_missing(&why) => false,
+                found => found?.is_some(),
+            },
+        };
+        if is_registered {
+            return Ok(Outcome::of_existing_version(check.review, schema));
+        }
+        check.decide(schema, Opinion::of(dry_run.as_ref(), self.body())).await
+    }
+
+    /// Registers the imports that are missing and then the schema, and returns the registry's response.
+    pub async fn register(
+        &self,
+        judged: &mut JudgedSubmission,
+        cleared: Cleared,
+        normalize: bool,
+    ) -> Result<Value, Failure> {
+        let client = self.imports.client;
+        let reporter = self.imports.options.reporter;
+        self.warn_of_first_references(&judged.state);
+
+        if judged.imports.counts().changes > 0 {
+            if cleared.is_forced() {
+                self.check_forced(judged.trial.clone()).await?;
+            }
+            let written = self.imports.write(&mut judged.imports).await;
+            judged.imports.steps().iter().filter_map(Step::written).for_each(|line| reporter.note(&line));
+            written?;
+        }
+
+        let mut body = self.body().ok_or("an import is not found after its registration")?;
+        // To a registry, an inline schema equals the one with references, unless the request names a new version.
+        if self.is_inline() && self.status_with(&self.settings_of_registration()).await? == FileStatus::NotInline {
+            body["version"] = self.imports.next_version(&self.subject).await?.into();
+        }
+        let normalize = normalize || self.exists_only_normalized(&body).await;
+
+        // An approval holds only on top of the version that was compared.
+        let compared = judged.state.latest_number().filter(|_| cleared.is_forced() && judged.force == Force::No);
+        let call =
+            cleared.registration(&self.subject, body).flag("normalize", normalize).with_each("ifLatest", compared);
+        let response = client.respond(&call).await?;
+
+        let headers = response.headers().get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok());
+        // Each warning has its text in quotes.
+        for text in headers.flat_map(|header| header.split('"').skip(1).step_by(2)) {
+            if !(text.starts_with(DATA_LOSS_RULE) && has_cause(&judged.outcome.report)) {
+                reporter.warn(text);
+            }
+        }
+
+        let registered = client.read(&call.whole(), &response).map_err(cause_first)?.json;
+        if let Some(note) = encryption_note(&judged.outcome.newly_encrypted) {
+            reporter.note(&note);
+        }
+        Ok(registered)
+    }
+
+    fn warn_of_first_references(&self, state: &SubjectState) {
+        let is_avro = self.schema.own.schema_type == SchemaType::Avro;
+        if !is_avro || self.settings.inline.is_some() || self.references().is_empty() {
+            return;
+        }
+        let is_first = match &state.latest_response {
+            Ok(Some(latest)) => latest.typed.references.is_empty(),
+            // The user has asked for the given references, and no earlier version is known to be whole.
+            Ok(None) | Err(_) => !self.local.is_empty(),
+        };
+        if is_first {
+            let reporter = self.imports.options.reporter;
+            reporter.warn(&first_references_warning(&[&self.subject], reporter));
+        }
+    }
+
+    /// Fails if the registry would refuse even a forced registration by this caller, so that no import is registered
+    /// in vain. Forcing needs a permission of its own.
+    async fn check_forced(&self, mut trial: Call<Validation>) -> Result<(), Failure> {
+        let client = self.imports.client;
+        let pending = &mut trial.body.get_or_insert_default()["pending"];
+        pending["force"] = true.into();
+        pending["permittedWriter"] = false.into();
+
+        let response = client.respond(&trial).await?;
+        if is_unknown_route(&response) {
+            return Ok(());
+        }
+        let verdict = client.read(&trial, &response)?;
+        if verdict.is_valid {
+            return Ok(());
+        }
+        Err(ErrorKind::Conflict.because(format!("{}; nothing is written", verdict.message.unwrap_or_default())))
+    }
+}
+
+/// Returns whether a report explains a break or a loss, which the registry's own warning would only repeat.
+fn has_cause(report: &SchemaReport) -> bool {
+    report.all_findings().any(|finding| finding.cause().is_some())
+}

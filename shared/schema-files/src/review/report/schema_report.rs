@@ -1,0 +1,356 @@
+//! `SchemaReport`: the verdict and the findings of `check` or `lint` for one schema.
+
+use super::finding::{Finding, INVALID_SCHEMA, Printing, Repeats, Resolution, offered_entries};
+use super::grouped_warnings::GroupedWarnings;
+use super::locate::{locate, place_of_fault};
+use super::printing::{GREEN, RED, Style, explained_lines, is_past};
+use super::repeats::mark_repeats;
+use crate::project::config::accept::OfferedEntries;
+use crate::{InvalidText, LinkedSchema, SchemaText};
+use registrar_client::Reporter;
+use registrar_explain::judge::{Age, Problem};
+use registrar_explain::violations::checks_for;
+use registrar_explain::{AcceptForm, Explanation, Suggestions, UpgradeOrder};
+use registrar_formats::review::{Cause, FindingId, links};
+use registrar_model::Level;
+use registrar_text::printable_line;
+use serde::Serialize;
+
+use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
+
+/// The result of checking one schema: the verdict, the findings and warnings, and advice.
+#[derive(Default)]
+pub struct SchemaReport {
+    /// The name of the schema in messages, such as the path of its file.
+    pub source: String,
+    /// The overall result, such as compatible or invalid.
+    pub verdict: SchemaResult,
+    /// The compatibility level that the schema was judged by.
+    pub level: Option<Level>,
+    /// Whether producers or consumers must be upgraded to the new schema first.
+    pub upgrade: Option<UpgradeOrder>,
+    /// An incompatibility that the compatibility level does not check. It is set only if neither producers nor
+    /// consumers can safely upgrade first, and no finding says why.
+    pub unchecked_break: Option<Explanation>,
+    /// The findings that make the schema fail.
+    pub findings: Vec<Finding>,
+    /// The findings that do not make the schema fail, such as a loss that is not proven.
+    pub warnings: Vec<Finding>,
+    /// The findings and warnings that are approved.
+    pub accepted: Vec<Finding>,
+    /// The registry's messages about violated content rules, which the findings already describe. The response to a
+    /// forced registration repeats them, and they are then not printed again.
+    pub violations: Vec<String>,
+    /// A suggested edit of the schema, or other steps that resolve the findings.
+    pub advice: Suggestions,
+    /// Sentences for the report that say who depends on the checked subject, and so is affected by the change.
+    pub affected: Vec<String>,
+    /// Whether the schema's own text is known to equal that of its previous version. An import may have changed.
+    pub is_unedited: bool,
+    /// The schema text that the suggested edit in `advice` applies to.
+    pub schema: Option<Rc<SchemaText>>,
+}
+
+/// The result of `check`, `lint` or `push` for one schema.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, strum::Display, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+#[serde(into = "&'static str")]
+pub enum SchemaResult {
+    /// The schema has no earlier version to be compared with.
+    #[default]
+    New,
+    /// The schema is valid, and no comparison was asked for.
+    Valid,
+    /// The schema is invalid, so no registry would accept it.
+    Invalid,
+    /// The schema is compatible with its earlier versions.
+    Compatible,
+    /// The compatibility level refuses the schema.
+    Incompatible,
+    /// The schema would be refused, but all its findings are approved.
+    Accepted,
+    /// The schema equals a version that is not the latest.
+    Older,
+    /// The schema cannot be registered for a reason other than compatibility, such as a loss or a content rule.
+    Refused,
+    /// The file could not be compared, because it or its earlier version is unreadable, or it no longer holds a schema.
+    #[strum(serialize = "not checked")]
+    NotChecked,
+    /// The schema passes `lint`.
+    Clean,
+    /// The schema fails `lint`.
+    Flawed,
+}
+
+fn has_syntax_error(schema: &SchemaText) -> bool {
+    match schema.protobuf.get() {
+        Some(parsed) => parsed.is_err(),
+        None => schema.fault.is_some() || links(schema.schema_type, &schema.text).is_err(),
+    }
+}
+
+impl SchemaReport {
+    /// Returns the report of an invalid schema, with the error `why` as its only finding.
+    pub fn invalid(schema: &SchemaText, why: &InvalidText) -> Self {
+        let finding = Finding { place: place_of_fault(schema, why), ..Finding::new(INVALID_SCHEMA, why.to_string()) };
+        Self::failed(&schema.label, SchemaResult::Invalid, finding)
+    }
+
+    /// Returns the report of an invalid schema. A syntax error in an imported file is reported at its own line, so that
+    /// all importers share one finding.
+    pub(crate) fn invalid_with_imports(schema: &LinkedSchema, why: &InvalidText) -> Self {
+        let mut imports = schema.imports.iter().map(|import| &import.schema);
+        if !has_syntax_error(&schema.own)
+            && let Some(import) = imports.find(|import| import.file.is_some() && has_syntax_error(import))
+            && let Err(cause) = LinkedSchema::new(Rc::clone(import), Vec::new()).validated()
+        {
+            let mut report = Self { source: schema.own.label.clone(), ..Self::invalid(import, &cause) };
+            for place in report.findings.iter_mut().filter_map(|finding| finding.place.as_mut()) {
+                place.is_in_import = true;
+            }
+            return report;
+        }
+        Self::invalid(&schema.own, why)
+    }
+
+    pub(crate) fn failed(source: &str, verdict: SchemaResult, finding: Finding) -> Self {
+        Self { source: source.to_owned(), verdict, findings: vec![finding], ..Self::default() }
+    }
+
+    /// Adds the judge's `problems` of `schema` to this report, each at its line.
+    pub(crate) fn add_problems(&mut self, problems: impl IntoIterator<Item = Problem>, schema: &LinkedSchema) {
+        let mut added: Vec<_> = problems.into_iter().map(Finding::from).collect();
+        locate(added.iter_mut(), schema);
+        self.warnings.extend(added.extract_if(.., |finding| finding.is_warning()));
+        self.findings.append(&mut added);
+    }
+
+    /// Sets the `remedy` of each finding to what the best suggested edit does about it. If the advice has no edit, no
+    /// renamed property and no fix by the policy LENIENT, it names the safe steps for such a change instead. It also
+    /// marks the findings that a renumbering has caused.
+    pub(crate) fn name_remedies(&mut self) {
+        for finding in &mut self.findings {
+            finding.remedy = finding.explanation.as_ref().and_then(|one| self.advice.remedy(&one.cause));
+        }
+        if self.advice.edits.is_empty() && self.advice.renamed_properties.is_empty() && !self.advice.is_fixed_by_lenient
+        {
+            self.name_safe_steps();
+        }
+        for finding in self.findings.iter_mut().chain(&mut self.warnings) {
+            let cause = finding.cause().filter(|cause| self.advice.is_due_to_renumbering(cause));
+            finding.renumbered_type = cause.map(|cause| cause.site.owner.clone());
+        }
+    }
+
+    fn name_safe_steps(&mut self) {
+        let Some(level) = self.level else { return };
+        let against_latest = self.findings.iter().filter(|finding| finding.age() == Age::Latest);
+        let changed_now: HashSet<_> = against_latest.filter_map(Finding::site).cloned().collect();
+        for finding in &mut self.findings {
+            let Some(explanation) = &finding.explanation else { continue };
+            finding.remedy = explanation.safe_steps(level, !changed_now.contains(&explanation.cause.site));
+        }
+    }
+
+    /// Adds findings and warnings to the report, and merges each duplicate into the one that is already there. A
+    /// warning that absorbs a failing finding becomes a failing finding itself.
+    pub(crate) fn add_unreported(&mut self, additions: impl IntoIterator<Item = Finding>, schema: &LinkedSchema) {
+        let mut entries = std::mem::take(&mut self.findings);
+        entries.append(&mut self.warnings);
+
+        let mut position_by_harm = index_harms(&entries);
+        for finding in additions {
+            if let Some(position) = find_duplicate(&finding, &entries, &position_by_harm) {
+                entries[position].absorb(finding);
+                continue;
+            }
+
+            if finding.explanation.is_some() {
+                position_by_harm.extend(finding.harms.ids.iter().map(|id| (harm_key(&finding, *id), entries.len())));
+            }
+            entries.push(finding);
+        }
+
+        locate(entries.iter_mut().filter(|finding| finding.place.is_none()), schema);
+        (self.warnings, self.findings) = entries.into_iter().partition(Finding::is_warning);
+        self.merge_own_causes();
+    }
+
+    /// Returns all findings of this report: those that fail it, the warnings, and those that `accept` entries approve.
+    pub fn all_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().chain(&self.warnings).chain(&self.accepted)
+    }
+
+    /// Gives the report the verdict of `lint`, which says nothing of levels and upgrades.
+    pub(crate) fn conclude_lint(&mut self) {
+        self.level = None;
+        self.upgrade = None;
+        self.verdict = match self.verdict {
+            SchemaResult::Invalid | SchemaResult::NotChecked => self.verdict,
+            _ if self.findings.is_empty() => SchemaResult::Clean,
+            _ => SchemaResult::Flawed,
+        };
+    }
+
+    /// Returns whether a warning in a registry's response, of the form `RULE: PATH: MESSAGE`, only repeats something
+    /// that this report already says.
+    pub fn is_repeated_by(&self, warning: &str) -> bool {
+        // The warning is the text of a header, which names the path, and the check in parentheses.
+        let is_about = |cause: &Cause| {
+            warning.contains(&format!(": {}: ", cause.path()))
+                && checks_for(cause).iter().any(|check| warning.contains(&format!(" ({check}")))
+        };
+        self.violations.iter().any(|message| warning.ends_with(message))
+            || self.all_findings().filter_map(Finding::cause).any(is_about)
+    }
+
+    /// Returns the reason of the approval of the first finding that would have refused the schema.
+    pub(crate) fn reason(&self) -> Option<&str> {
+        Some(self.accepted.iter().find(|finding| !finding.is_warning())?.approval()?.reason())
+    }
+
+    /// Makes the approved findings refuse the schema again, because the registry cannot be made to take it.
+    pub(crate) fn withdraw_approvals(&mut self) {
+        let refusals = self.accepted.extract_if(.., |finding| !finding.is_warning());
+        let resolution = Resolution::Open(OfferedEntries::default());
+        self.findings.extend(refusals.map(|finding| Finding { resolution: resolution.clone(), ..finding }));
+        self.verdict = SchemaResult::Incompatible;
+    }
+
+    /// Warns of the schemas that pass only through an approval, in one line for each reason.
+    pub fn note_acceptances<'r>(reports: impl IntoIterator<Item = &'r Self>, reporter: &dyn Reporter) {
+        let warnings = GroupedWarnings::default();
+        for report in reports.into_iter().filter(|report| report.verdict == SchemaResult::Accepted) {
+            let has_break = report.accepted.iter().any(Finding::is_break);
+            let refusal = if has_break { SchemaResult::Incompatible } else { SchemaResult::Refused };
+            let acceptance = format!("{refusal}, which is accepted: {}", report.reason().unwrap_or_default());
+            let alone = format!("{} is {acceptance}", report.source);
+            warnings.add(&report.source, alone, "schemas", format!("are {acceptance}"));
+        }
+        warnings.print(reporter);
+    }
+
+    /// Returns whether this report explains a cause that further schemas have too, as the importers of a changed file
+    /// do.
+    pub fn explains_others(&self) -> bool {
+        self.all_findings().any(|finding| finding.reaches().next().is_some())
+    }
+
+    /// Marks the findings that repeat another one across `reports`, so that each cause is printed once. If
+    /// `registrar.toml` has no `accept` list yet, only the first report that suggests an entry advises creating it.
+    pub fn merge_causes<'r>(reports: impl IntoIterator<Item = &'r mut Self>) {
+        let mut reports: Vec<_> = reports.into_iter().collect();
+        mark_repeats(reports.iter_mut().flat_map(|Self { source, findings, warnings, accepted, .. }| {
+            std::iter::repeat(source.as_str()).zip(findings.iter_mut().chain(warnings).chain(accepted))
+        }));
+
+        reports.retain(|report| {
+            report.advice.accept_form == AcceptForm::Absent && !offered_entries(report.all_findings()).is_empty()
+        });
+        // The reports that explain others are printed first.
+        reports.sort_by_key(|report| !report.explains_others());
+        for later in reports.into_iter().skip(1) {
+            later.advice.accept_form = AcceptForm::List;
+        }
+    }
+
+    /// Decides anew which findings of this report are repeats of another. The finding that was printed for the others
+    /// may since have moved between `findings`, `warnings` and `accepted`.
+    pub(crate) fn merge_own_causes(&mut self) {
+        for finding in self.findings.iter_mut().chain(&mut self.warnings).chain(&mut self.accepted) {
+            finding.printing = Printing::Printed(Repeats::default());
+        }
+        Self::merge_causes([self]);
+    }
+
+    /// Returns whether nobody has edited the schema, and no import has changed anything that matters to it.
+    pub fn is_unaffected(&self) -> bool {
+        self.is_unedited
+            && matches!(self.verdict, SchemaResult::Compatible | SchemaResult::Clean)
+            && self.all_findings().next().is_none()
+            && self.upgrade.is_none_or(|order| order == UpgradeOrder::Any)
+    }
+
+    fn has_own_cause(&self) -> bool {
+        self.all_findings().any(|finding| !finding.is_repeat())
+    }
+
+    /// Returns this report as text for a command that checks many files. An unedited file takes one line at most,
+    /// unless it has a finding that is printed nowhere else, or the output is verbose.
+    pub fn lines_among_many(&self, style: Style) -> Vec<String> {
+        if style.is_for_person() && self.is_unaffected() {
+            return Vec::new();
+        }
+        let mut lines = self.lines(style);
+        if self.is_unedited && !self.has_own_cause() && !self.advice.is_verbose {
+            lines.truncate(1);
+        }
+        lines
+    }
+
+    /// Returns the report as text that is safe for a terminal.
+    pub fn lines(&self, style: Style) -> Vec<String> {
+        let level = self.level.map(|level| format!(" ({})", level.name())).unwrap_or_default();
+        // GitHub would obey the name of a file that starts with `::`.
+        let start = if style == Style::Github { "checked " } else { "" };
+        let verdict = style.paint(if self.findings.is_empty() { GREEN } else { RED }, self.verdict.into());
+        let verdict = if self.is_unaffected() { "unchanged".to_owned() } else { format!("{verdict}{level}") };
+        let mut all = vec![format!("{start}{}: {verdict}", printable_line(&self.source))];
+        all.extend(explained_lines(&self.source, self.all_findings(), &self.advice, style));
+        // Nobody upgrades to a schema that is refused.
+        if (self.findings.is_empty() || (self.advice.is_verbose && self.has_own_cause()))
+            && (!self.is_unaffected() || self.advice.is_verbose)
+            && let Some(order) = self.upgrade
+            && (order != UpgradeOrder::None || self.advice.edits.is_empty() || self.advice.is_verbose)
+            && (self.all_findings().all(is_past) || order != UpgradeOrder::Any)
+        {
+            if let Some(unchecked) = &self.unchecked_break {
+                let sentences = [unchecked.sentence()].into_iter().chain(unchecked.reference_line());
+                all.extend(sentences.map(|sentence| format!("  {}", printable_line(&sentence))));
+            }
+            all.push(format!("  {}", order.sentence()));
+        }
+        all.extend(self.affected.iter().map(|line| format!("  {}", printable_line(line))));
+        all
+    }
+}
+
+/// Identifies one harmful effect of a change, so that duplicate findings can be merged. It is the id that an `accept`
+/// entry would list, with the name of the referenced document if the id is unique only within one file.
+type HarmKey = (FindingId, Option<String>);
+
+/// Returns the key by which two findings about the same problem are recognized, for one `id` of `finding`. A JSON
+/// pointer gives the same id in every document, so the key for such an id includes the document.
+fn harm_key(finding: &Finding, id: FindingId) -> HarmKey {
+    let document = finding.site().and_then(|site| site.reference.clone());
+    (id, if id.is_of_one_file() { document } else { None })
+}
+
+/// Maps each finding id to the index of the first finding in `entries` that has it, as its own id or an implied one.
+fn index_harms(entries: &[Finding]) -> HashMap<HarmKey, usize> {
+    let mut position_by_harm = HashMap::new();
+    for (position, entry) in entries.iter().enumerate() {
+        for &id in entry.harms.ids.iter().chain(&entry.harms.implied_ids) {
+            position_by_harm.entry(harm_key(entry, id)).or_insert(position);
+        }
+    }
+    position_by_harm
+}
+
+/// Returns the index of the finding in `entries` that `finding` duplicates, if any. A finding with ids is a duplicate
+/// if `entries` has all of them, and its last id selects the result. A finding without ids duplicates one with the
+/// same place in the schema and the same summary.
+fn find_duplicate(finding: &Finding, entries: &[Finding], position_by_harm: &HashMap<HarmKey, usize>) -> Option<usize> {
+    if finding.harms.ids.is_empty() {
+        return entries.iter().position(|entry| {
+            entry.cause().is_some() && entry.site() == finding.site() && entry.summary() == finding.summary()
+        });
+    }
+
+    let mut last_position = None;
+    for &id in &finding.harms.ids {
+        last_position = Some(*position_by_harm.get(&harm_key(finding, id))?);
+    }
+    last_position
+}
