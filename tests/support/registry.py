@@ -52,6 +52,12 @@ class Registry:
     def register(self, subject: str, schema: Any, **members: Any) -> Any:
         return self.do("POST", f"/subjects/{quoted(subject)}/versions", {"schema": json.dumps(schema), **members})
 
+    def refuse(self, subject: str, file: Path) -> None:
+        """Sends a file as a producer would, so that the registry refuses it and `why` can explain that."""
+        language = {".avsc": "AVRO", ".proto": "PROTOBUF", ".json": "JSON"}[file.suffix]
+        status, answer = self.ask("POST", f"/subjects/{quoted(subject)}/versions", {"schemaType": language, "schema": file.read_text()})
+        assert status in (409, 422), answer
+
     def versions(self) -> dict[tuple[str, int], Any]:
         """Every version, also soft-deleted ones, without its time."""
         found: list[Any] = []

@@ -9,6 +9,7 @@ Module = tuple[str, ...]
 MAX_FILES_IN_FOLDER = 30
 # The folders of `schema-files`, with the height of their layer. The commands share one, so none may use another.
 LAYERS = {"files": 0, "project": 1, "review": 2, "push": 3, "pull": 3, "init": 3}
+REVIEW_LAYERS = ["report", "history", "judging"]
 
 
 def forbidden_uses(source: Path, may_use: Callable[[Module, Module], bool]) -> list[str]:
@@ -54,3 +55,12 @@ def test_a_layer_of_the_schema_files_uses_only_those_below_it():
 def test_a_use_of_a_higher_layer_or_of_another_command_is_found(tmp_path):
     files = {"files.rs": "use crate::project::Project;", "project.rs": "", "pull.rs": "use crate::push::Plan;", "push.rs": "use crate::project::Project;"}
     assert forbidden_uses(crate_of(tmp_path, files), stays_in_layers) == ["files uses project", "pull uses push"]
+
+
+def test_the_review_reports_reads_and_judges_in_that_order():
+    def stays_in_review_layers(user: Module, used: Module) -> bool:
+        is_within = user[0] == used[0] == "review" and len(user) > 1 and len(used) > 1
+        return not is_within or REVIEW_LAYERS.index(used[1]) <= REVIEW_LAYERS.index(user[1])
+
+    assert forbidden_uses(SHARED / "schema-files/src", stays_in_review_layers) == []
+    assert [circle for circle in modules.circles(SHARED / "schema-files/src") if circle[0].startswith("review/")] == []

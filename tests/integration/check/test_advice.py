@@ -64,8 +64,9 @@ def test_a_command_that_the_caller_may_not_run_names_who_may(serve, registrar, t
     developer, operator = ({"SCHEMA_REGISTRY_URL": url, "REGISTRAR_API_KEY": key} for key in keys)
     write(tmp_path, {"old.avsc": LONG_FIELD, "new.avsc": INT_FIELD})
     said(registrar("register", "trips", "old.avsc", env=developer))
-    assert "ask someone" not in said(registrar("register", "trips", "new.avsc", env=operator), 3)
-    refusal = said(registrar("register", "trips", "new.avsc", env=developer), 3)
+    check = ("check", "new.avsc", "--subject=trips", "--verbose")
+    assert "ask someone" not in said(registrar(*check, env=operator), 3)
+    refusal = said(registrar(*check, env=developer), 3)
     said(paste(re.search("the role operator=trips to run: (.*)", refusal)[1], tmp_path, operator))
     said(registrar("register", "trips", "new.avsc", env=developer))
 
@@ -75,6 +76,7 @@ def test_no_edit_is_offered_that_a_content_rule_refuses(online, tmp_path):
     said(online("register", "Trip", "old.avsc"))
     said(online("rules", "add", "no-null", "--type=Regex", "--config", '{"pattern": "null"}'))
     texts = [said(online(*words.split()), 3) for words in ("check new.avsc --subject Trip --fix", "push new.avsc", "register Trip new.avsc")]
+    Registry(online.url).refuse("Trip", tmp_path / "new.avsc")
     for text in [*texts, said(online("why", "Trip")), Registry(online.url).page("refusals?subject=Trip")]:
         assert "No edit was found" in text and "nullable" not in text, text
     assert json.loads((tmp_path / "new.avsc").read_text()) == INT_FIELD
@@ -285,10 +287,10 @@ def test_fix_does_not_put_null_in_place_of_a_misplaced_default(registrar, tmp_pa
     assert "null" not in (tmp_path / "new.avsc").read_text()
 
 
-def test_an_edited_file_that_keeps_a_warning_is_not_called_unfixed(registrar, tmp_path):
+def test_an_edited_file_that_keeps_a_loss_is_not_called_unfixed(registrar, tmp_path):
     millis, micros = ({"type": "long", "logicalType": f"timestamp-{unit}"} for unit in ("millis", "micros"))
     write(tmp_path, {"old.avsc": record("Trip", at=millis), "new.avsc": record("Trip", at=micros, stops="int")})
-    printed = said(registrar("check", "new.avsc", "--against=old.avsc", "--fix"))
+    printed = said(registrar("check", "new.avsc", "--against=old.avsc", "--fix"), 3)
     assert "needs more than that edit" in printed and "not fixed" not in printed
 
 

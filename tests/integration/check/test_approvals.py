@@ -400,6 +400,7 @@ def test_each_command_shows_a_break_and_a_loss_once_and_so_does_forcing(online, 
     project = Project(online, tmp_path, {"a.avsc": record("Ticket", price=decimal(2), seat="int")})
     project.write({"a.avsc": record("Ticket", price=decimal(3), seat="string")})
 
+    Registry(online.url).refuse("Ticket", tmp_path / "a.avsc")
     commands = [*STEPS, ("check", "a.avsc", "--subject", "Ticket"), ("lint", "a.avsc", "--subject", "Ticket"), ("validate", "Ticket", "a.avsc"),
                 ("register", "Ticket", "a.avsc"), ("why", "Ticket"), ("register", "Ticket", "a.avsc", "--force"),
                 ("audit", "--subject", "Ticket", "--json")]

@@ -252,15 +252,15 @@ def test_an_entry_can_be_pasted_where_the_advice_says(online, tmp_path, start):
         project.must(*CHECK)
 
 
-def test_a_warning_that_an_entry_of_0_7_0_approves_is_in_both_members(online, tmp_path):
+def test_a_loss_that_the_entry_of_a_revert_approves_is_listed_as_accepted(online, tmp_path):
     project = Project(online, tmp_path, {"a.avsc": record("Fare", price=decimal(2), seat="int")})
     project.write({"a.avsc": record("Fare", price=decimal(3), seat="string")})
     project.accept(entries(project.refusal("push")))
     assert "warnings" not in json.loads(project.must(*CHECK, "--json").stdout)[0]
     project.merge()
 
-    # The entry for a revert is bound to the texts, as all of that release were.
+    # The entry for a revert is bound to the texts.
     project.write({"a.avsc": record("Fare", price=decimal(2), seat="int")})
     project.accept(entries(project.refusal("push")))
     [report] = json.loads(project.must(*CHECK, "--json").stdout)
-    assert [warning["name"] for warning in report["warnings"]] == ["Fare.price"] and report["warnings"][0] in report["acceptedFindings"]
+    assert "warnings" not in report and "Fare.price" in [finding["name"] for finding in report["acceptedFindings"]]
