@@ -101,7 +101,9 @@ impl SourceHistory {
         self.soft_deleted = soft_deleted;
         // A feed without a break explains the rest later.
         let is_whole = self.cursor.is_some() && self.lost.is_empty();
-        let fallen = || self.fallen_id(source, |context| !is_whole || source.counted.contains(context));
+        // A key that may not read every subject sees neither the counter nor all ids.
+        let hides_ids = source.catalog.as_ref().is_some_and(|all| all.hidden_subjects > 0);
+        let fallen = || self.fallen_id(source, |context| !(is_whole || hides_ids) || source.counted.contains(context));
         Ok(self.reused_id(&shown).or_else(fallen))
     }
 
