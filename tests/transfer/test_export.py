@@ -2,6 +2,7 @@
 import base64
 import hashlib
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -23,6 +24,15 @@ def files(folder):
     return {str(path.relative_to(folder)): path.read_bytes() for path in Path(folder).rglob("*") if path.is_file()}
 
 
+def lines_without_counters(bundle):
+    """The last line has the checksum of all others."""
+    return [line for line in Path(bundle).read_bytes().splitlines()[:-1] if b'"type":"highestId"' not in line]
+
+
+def files_without_counters(folder):
+    return {name: re.sub(rb'\s*"(highestId|firstId)": *\d+,?', b"", data) for name, data in files(folder).items()}
+
+
 def write(texts):
     for name, text in texts.items():
         Path("f", name).parent.mkdir(parents=True, exist_ok=True)
@@ -30,13 +40,14 @@ def write(texts):
 
 
 @pytest.mark.parametrize("name, words", [("import", ["--from-bundle", "1.jsonl", "--public-key", "key.pub"]), ("apply", ["1", "--keep-ids"])])
-def test_a_round_trip_is_equal_to_the_byte(rich, target, name, words):
+def test_a_round_trip_is_equal_to_the_byte_apart_from_the_gap_in_ids(rich, target, name, words):
     key_pair("key")
     rich.configure("planned", compatibility="NONE")
     assert "sensitive" in run("export", rich, "--bundle", "1.jsonl", "--folder", "1", "--signing-key", "key", "--also", "planned").notes
     run(name, target, *words)
     run("export", target, "--bundle", "2.jsonl", "--folder", "2", "--signing-key", "key", "--also", "planned")
-    assert Path("1.jsonl").read_bytes() == Path("2.jsonl").read_bytes() and files("1") == files("2")
+    assert lines_without_counters("1.jsonl") == lines_without_counters("2.jsonl")
+    assert files_without_counters("1") == files_without_counters("2")
     assert len({name.lower() for name in files("1")}) == len(files("1"))
     assert target.everything() == rich.everything() and target.get("/config/planned").status == 200
 

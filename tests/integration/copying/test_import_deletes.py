@@ -57,6 +57,9 @@ class Model:
         if kind.startswith("purge"):
             source.do("DELETE", path + "?permanent=true")
         elif kind == "import":
+            if source.ask("GET", path)[0] == 404:
+                # No import replaces a soft-deleted version.
+                source.do("DELETE", path + "?permanent=true")
             source.do("PUT", f"/mode/{name}?force=true", {"mode": "IMPORT"})
             source.register(name, schema(len(self.steps)), id=1000 * len(self.steps), version=one["version"])
             source.do("DELETE", f"/mode/{name}")

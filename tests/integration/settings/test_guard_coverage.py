@@ -261,8 +261,12 @@ def test_names_and_counts_cover_only_what_the_caller_may_read(serve, registrar, 
 
 
 @pytest.mark.parametrize("scope", [[], [":.:"]])
-def test_the_switch_to_import_names_what_it_deletes_in_other_contexts(online, scope):
-    registry = filled(online.url, [":.team:a"])
+def test_the_switch_to_import_names_what_it_deletes_in_other_contexts(serve, registrar, scope):
+    registry = filled(serve(env={"REGISTRAR_EXACT_CONFLUENT": "true"}).url, [":.team:a"])
+
+    def online(*words):
+        return registrar(*words, "--url", registry.url)
+
     registry.do("DELETE", "/subjects/:.team:a")
     assert "deleted" not in said(online("mode", *scope, "--set", "IMPORT", "--force"))
     assert "deleted" not in said(online("mode", *scope, "--set", "IMPORT"))

@@ -18,7 +18,8 @@ def warning_of(url, path, body):
     return {name.lower(): value for name, value in response.headers.items()}.get("warning")
 
 
-def test_the_api_names_what_a_first_configuration_puts_out_of_force(online):
+def test_the_api_names_what_a_first_configuration_puts_out_of_force(serve):
+    online = serve(env={"REGISTRAR_EXACT_CONFLUENT": "true"})
     assert warning_of(online.url, "/config/early", {"normalize": True}) is None
     Registry(online.url).do("PUT", "/config", STRICT)
     assert "compatibilityLevel, overrideRuleSet;" in warning_of(online.url, "/config/s", {"normalize": True})

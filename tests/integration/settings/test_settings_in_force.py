@@ -25,8 +25,10 @@ def configure(http, chance):
     """Returns what each scope has got."""
     stored = {scope: {} for scope in SCOPES}
     for scope in chance.sample(SCOPES, 3):
-        stored[scope] = dict(chance.sample([("compatibility", chance.choice(list(PASSING))), ("normalize", True)], chance.randint(1, 2)))
-        assert http.put(f"/config/{scope}", stored[scope]).status == 200
+        sent = dict(chance.sample([("compatibility", chance.choice(list(PASSING))), ("normalize", True)], chance.randint(1, 2)))
+        assert http.put(f"/config/{scope}", sent).status == 200
+        # A first configuration also gets what the scope has inherited.
+        stored[scope] = {name.removesuffix("Level"): value for name, value in http.get(f"/config/{scope}").json.items()} | sent
     for scope in chance.sample(SCOPES, 2):
         stored[scope]["mode"] = chance.choice(["READONLY", "READWRITE", "READWRITE"])
         assert http.put(f"/mode/{scope}", {"mode": stored[scope]["mode"]}).status == 200

@@ -59,10 +59,10 @@ def test_a_volume_never_gets_a_second_registry(registrar, original, tmp_path, lo
 
 
 def test_a_restore_into_the_working_directory_is_served_and_backed_up(registrar, original, tmp_path, log):
-    assert registrar("restore", original, "--data", tmp_path, "--first-id", 50).returncode == 0
+    assert registrar("restore", original, "--data", tmp_path, "--first-id", 950_000_000).returncode == 0
     with serving(tmp_path, log) as server:
         assert Http(server.url).get("/subjects").json == ["kept"]
-        assert Http(server.url).post("/subjects/later/versions", {"schema": '"long"'}).json["id"] == 50
+        assert Http(server.url).post("/subjects/later/versions", {"schema": '"long"'}).json["id"] == 950_000_000
         assert registrar("backup", log.with_name("copy")).returncode == 0
 
 

@@ -94,5 +94,5 @@ def test_a_table_that_lacks_its_counter_or_meta_is_not_taken_for_a_new_one(serve
     no_meta, no_counter = (tables.flags(tables.new({key: item for key, item in items.items() if key[0] != lost})) for lost in ("META", "./N"))
     assert "lost its META item" in registrar("table", "create", *no_meta).stderr
     assert "lost its id counter" in registrar("serve", "--listen", "127.0.0.1:0", *no_counter).stderr
-    assert registrar("restore", *no_counter, "--first-id", 100).returncode == 0
-    assert Registry(serve(*no_counter).url).register("b", schema(2))["id"] == 100
+    assert registrar("restore", *no_counter, "--first-id", 950_000_000).returncode == 0
+    assert Registry(serve(*no_counter).url).register("b", schema(2))["id"] == 950_000_000

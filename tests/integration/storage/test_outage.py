@@ -19,11 +19,11 @@ def test_the_log_the_probe_and_the_doctor_name_an_outage(serve, registrar, stub,
     table = stub(lambda request: faults[0] if faults else forward(dynamodb, request))
     with (tmp_path / "log").open("w") as log:
         registry = Registry(serve("--table", f"failing-{status}", "--endpoint", table.url, "--create-table", log=log).url)
-    registry.register("a", schema(1))
-    known = registry.get("/schemas/ids/1")
+    by_id = f"/schemas/ids/{registry.register('a', schema(1))['id']}"
+    known = registry.get(by_id)
     before = len((tmp_path / "log").read_text())
     faults.append(Response({"__type": error}, status))
-    assert [registry.get("/schemas/ids/1"), registry.get("/ready")] == [known, {"status": "degraded"}]
+    assert [registry.get(by_id), registry.get("/ready")] == [known, {"status": "degraded"}]
     done = registrar("doctor", "--url", registry.url)
     assert done.returncode == 6 and "an outage" in done.stdout and "table failing" in done.stdout, done
     faults.clear()

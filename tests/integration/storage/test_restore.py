@@ -15,6 +15,8 @@ from support.copying import schema
 from support.registry import Registry, until
 from support.tables import Tables
 
+FROM_THE_CLOCK = range(31_881_600, 900_000_001)
+
 
 def end(server):
     server.process.terminate()
@@ -72,9 +74,10 @@ def test_a_backup_from_before_the_first_key_does_not_open_the_registry(serve, re
 
 
 def test_a_folder_remembers_its_range_and_a_table_does_not(serve, tmp_path, dynamodb):
-    for place, first in ((["--data", tmp_path / "data"], 1000), (["--table", "ranges", "--endpoint", dynamodb, "--create-table"], 1)):
+    for place, remembers in ((["--data", tmp_path / "data"], True), (["--table", "ranges", "--endpoint", dynamodb, "--create-table"], False)):
         end(serve(*place, env={"REGISTRAR_ID_RANGE": "1000-1999"}))
-        assert Registry(serve(*place).url).register("a", schema(1))["id"] == first
+        first = Registry(serve(*place).url).register("a", schema(1))["id"]
+        assert first == 1000 if remembers else first in FROM_THE_CLOCK
 
 
 def test_a_served_backup_starts_with_its_exporters_paused(serve, registrar, tmp_path):
@@ -95,8 +98,7 @@ def test_a_served_backup_starts_with_its_exporters_paused(serve, registrar, tmp_
 def test_a_table_with_a_missing_row_is_exported_in_part_then_repaired_and_restored(serve, registrar, dynamodb, tmp_path):
     place = ["--table", "torn", "--endpoint", dynamodb]
     server = serve(*place, "--create-table", env={"REGISTRAR_REQUEST_SECONDS": "3"})
-    for mark, name in enumerate("aab"):
-        Registry(server.url).register(name, schema(mark))
+    _, second, _ = (Registry(server.url).register(name, schema(mark))["id"] for mark, name in enumerate("aab"))
     client = boto3.client("dynamodb", endpoint_url=dynamodb, region_name="us-east-1", aws_access_key_id="x", aws_secret_access_key="x")
     client.delete_item(TableName="torn", Key={"pk": {"S": "./S/a"}, "sk": {"S": "V#0000000002"}})
     done = registrar("export", "--bundle", "part", "--url", server.url, "--retries", "0")
@@ -104,11 +106,11 @@ def test_a_table_with_a_missing_row_is_exported_in_part_then_repaired_and_restor
     end(server)
     assert registrar("verify", "--repair", "--dry-run", *place).returncode == 3
     done = registrar("verify", "--repair", "--output", "json", *place)
-    assert done.returncode == 0 and json.loads(done.stdout)["repair"]["notes"] == ["id 2 stays readable as a version 2"], done
-    assert registrar("restore", *place, "--first-id", "70").returncode == 0
-    for ids, first in (("1-999", 70), ("1000-1999", 1000)):
+    assert done.returncode == 0 and json.loads(done.stdout)["repair"]["notes"] == [f"id {second} stays readable as a version 2"], done
+    assert registrar("restore", *place, "--first-id", second + 70).returncode == 0
+    for ids, first in (("1-999999999", second + 70), ("1000000000-1999999999", 1_000_000_000)):
         registry = Registry(serve(*place, env={"REGISTRAR_ID_RANGE": ids}).url)
-        assert [registry.register("a", schema(mark))["id"] for mark in (1, ids)] == [2, first]
+        assert [registry.register("a", schema(mark))["id"] for mark in (1, ids)] == [second, first]
 
 
 @pytest.mark.usefixtures("lost")
@@ -189,7 +191,7 @@ def test_a_damaged_log_is_refused_and_the_advice_saves_what_precedes_it(serve, r
 
 @pytest.mark.usefixtures("lost")
 @pytest.mark.parametrize("form", ["bundle", "folder"])
-def test_an_export_warns_of_later_ids_and_keeps_the_floor(serve, registrar, tmp_path, form):
+def test_an_import_of_an_export_leaves_a_gap_for_later_ids(serve, registrar, tmp_path, form):
     registrar("restore", "monday", "--data", "new", "--first-id", "500")
     source, copy = Registry(serve("--data", tmp_path / "new").url), Registry(serve().url)
     source.register("b", schema(7))
@@ -197,9 +199,9 @@ def test_an_export_warns_of_later_ids_and_keeps_the_floor(serve, registrar, tmp_
     load = ["import", f"--from-{form}", "saved", "--only", "a", "--url", copy.url]
     assert registrar(*load, "--first-id", "500").returncode == 2 and copy.get("/subjects") == []
     done = registrar(*load)
-    assert done.returncode == 0 and "from 501 on" in done.stderr and "--first-id" in done.stderr, done
-    assert [copy.register(name, schema(9))["id"] for name in ("x", ":.later:x")] == [501, 500]
-    assert registrar(*load, "--first-id", "900").returncode == 0 and copy.register("y", schema(10))["id"] == 900
+    assert done.returncode == 0 and "version numbers that were assigned after the export" in done.stderr, done
+    assert [copy.register(name, schema(9))["id"] for name in ("x", ":.later:x")] == [100_500, 100_500]
+    assert registrar(*load, "--first-id", "900000").returncode == 0 and copy.register("y", schema(10))["id"] == 900_000
 
 
 def test_a_running_server_gives_no_id_from_an_emptied_table_or_below_a_floor(serve, registrar, dynamodb):
@@ -242,7 +244,7 @@ def test_a_role_that_may_not_scan_starts_a_new_table_with_a_warning(serve, stub,
     proxy = stub(lambda request: denied if request.headers["X-Amz-Target"].endswith("Scan") else forward(dynamodb, request))
     with (tmp_path / "log").open("w") as log:
         registry = Registry(serve("--table", Tables(dynamodb).new(), "--endpoint", proxy.url, log=log).url)
-    assert registry.register("a", schema(1))["id"] == 1 and "dynamodb:Scan" in (tmp_path / "log").read_text()
+    assert registry.register("a", schema(1))["id"] in FROM_THE_CLOCK and "dynamodb:Scan" in (tmp_path / "log").read_text()
 
 
 def test_commands_decrypt_the_data_keys_of_a_stack(serve, registrar, stub, dynamodb):
@@ -252,7 +254,7 @@ def test_commands_decrypt_the_data_keys_of_a_stack(serve, registrar, stub, dynam
     Registry(server.url).register("a", schema(1), metadata={"properties": {"token": "swordfish"}, "sensitive": ["token"]})
     end(server)
     assert "REGISTRAR_KMS_DATA_KEYS" in registrar("verify", *place).stderr
-    for command in ("restore --first-id 9", "verify --repair", "upgrade"):
+    for command in ("restore --first-id 950000000", "verify --repair", "upgrade"):
         assert registrar(*command.split(), *place, env=stack).returncode == 0, command
 
 
