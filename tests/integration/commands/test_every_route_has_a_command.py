@@ -31,7 +31,8 @@ SESSION = [
     ("subjects --details", "BACKWARD"),
     ("get orders", "Order"), ("get --id 1", "Order"), ("get --guid GUID", "Order"), ("locate --id 1", "orders"), ("locate --guid GUID", "."),
     ("register cart cart.avsc --reference Order=orders@1", "version"), ("referrers orders --version 1", "2"), ("referrers orders --importers", "cart"),
-    ("drafts create orders wider.avsc", "key:admin"), ("drafts create orders broken.avsc", "2"), ("drafts list orders", "AVRO"),
+    ("drafts create orders wider.avsc", "key:admin"), ("drafts create orders broken.avsc", 3),
+    ("drafts create orders broken.avsc --accept 4ac8bdbbd7", "2"), ("drafts list orders", "AVRO"),
     ("drafts get orders 1", '"note"'), ("drafts approve orders 2", 3), ("drafts discard orders 2", "discarded"),
     ("drafts list", "orders"), ("drafts approve orders 1", "version"), ("drafts get orders 1", 4),
     ("config orders --set 'defaultMetadata={\"properties\": {\"owner\": \"shop\"}}'", "shop"),
@@ -63,7 +64,8 @@ SESSION = [
     ("usage orders", "LAST FETCHED"),
     ("why nothing", "no refusal"),
     ("keys list", "admin"), ("keys create --principal ci", "rk_"), ("keys rotate KEY", "rk_"),
-    ("export --bundle all.jsonl --complete", ""), ("keys revoke KEY", ""), ("import --from-bundle all.jsonl --complete", "differences: 0"),
+    ("export --bundle all.jsonl --complete", ""), ("import --from-bundle all.jsonl --complete", "differences: 0"),
+    ("keys revoke KEY", ""), ("import --from-bundle all.jsonl --complete", 3),
     ("delete cart", "soft-deleted"),
 ]
 REASONS = {

@@ -24,6 +24,11 @@ def orders(online, tmp_path):
     return online
 
 
+def create_draft(online, subject):
+    """It is incompatible with `orders-value`, so the command would refuse it."""
+    Registry(online.url).do("POST", f"/subjects/{subject}/drafts", {"schema": json.dumps(record("Span", span_id="string"))})
+
+
 def page(online, address):
     return Registry(online.url).page(address)
 
@@ -72,11 +77,10 @@ def test_a_search_shows_whole_terms_and_the_exact_name_first(orders):
     assert f'id="{anchor}"' in page(orders, "subject?subject=orders-value")
 
 
-def test_changes_are_shown_before_they_are_made(orders, tmp_path):
+def test_changes_are_shown_before_they_are_made(orders):
     assert page(orders, "difference?subject=orders-value").count("<mark>") == 2
     assert "will fail" in page(orders, "state?subject=orders-value&version=1")
-    write(tmp_path, {"a.avsc": record("Span", span_id="string")})
-    said(orders("drafts", "create", "orders-value", "a.avsc"))
+    create_draft(orders, "orders-value")
     assert "because it is incompatible" in page(orders, "draft?subject=orders-value&draft=1")
 
 
@@ -90,12 +94,11 @@ def test_a_type_leads_to_its_import_and_a_download_compiles(online, tmp_path):
     protoc(tmp_path / "out", "-o", os.devnull)
 
 
-def test_a_reviewer_sees_the_drafts_of_all_subjects(orders, tmp_path):
+def test_a_reviewer_sees_the_drafts_of_all_subjects(orders):
     assert "No draft waits" in page(orders, "drafts")
-    write(tmp_path, {"a.avsc": record("Span", span_id="string")})
     subjects = [f":.team:s{number}" for number in range(10)] + ["orders-value"]
     for subject in subjects:
-        said(orders("drafts", "create", subject, "a.avsc"))
+        create_draft(orders, subject)
     assert [line.split()[0] for line in said(orders("drafts", "list")).splitlines()] == ["SUBJECT", *subjects]
     assert "orders-value" not in said(orders("drafts", "list", "--prefix", ":.team:"))
     assert "Next page" not in page(orders, "drafts?context=.team")

@@ -57,11 +57,11 @@ def test_revoking_a_key_prints_json(registrar):
     assert json.loads(registrar("keys", "revoke", key, *flags).stdout) == {"id": key, "revoked": True}
 
 
-def test_a_broken_content_rule_is_a_finding_of_validate_and_a_refusal_of_a_write(online, tmp_path):
+def test_a_broken_content_rule_is_a_finding_of_each_command(online, tmp_path):
     (tmp_path / "a.avsc").write_text('{"type": "record", "name": "A", "fields": []}')
     for line in ("drafts create a a.avsc", "rules add --preset documented"):
         assert online(*line.split()).returncode == 0
-    for line, status in {"validate a a.avsc": 3, "register a a.avsc": 1, "drafts approve a 1": 1}.items():
+    for line, status in {"validate a a.avsc": 3, "register a a.avsc": 3, "drafts approve a 1": 3}.items():
         done = online(*line.split())
         assert done.returncode == status and "documented" in done.stdout + done.stderr, done
 

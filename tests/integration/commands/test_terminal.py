@@ -41,7 +41,7 @@ def test_only_the_edited_file_and_a_total_are_shown(person, online, tmp_path, co
     *shown, total = person(command, "--git", "main")
     assert re.findall(r"f\d+.proto", "".join(shown)) == ["f0.proto"] and total == f"12 schemas: 1 {verdict}, 11 unchanged"
     piped = said(online(command, "--git", "main"))
-    assert piped.count(f": {verdict}") == 12 and piped.splitlines()[-1] == total
+    assert (piped.count(f": {verdict}"), piped.count(": unchanged")) == (1, 11) and piped.splitlines()[-1] == total
 
 
 @pytest.mark.parametrize("seed", range(4))
@@ -82,6 +82,7 @@ def test_a_renamed_file_is_shown(person, tmp_path):
 def test_a_refusal_leads_with_its_sentence(person, online, tmp_path):
     Registry(online.url).register("s", record("A", a="int"))
     write(tmp_path, {"a.avsc": record("A", a="int", b="int")})
+    Registry(online.url).refuse("s", tmp_path / "a.avsc")
     code = "READER_FIELD_MISSING_DEFAULT_VALUE at /fields/1"
     for words, status in [("register s a.avsc", 3), ("check a.avsc --subject s", 3), ("validate s a.avsc", 3), ("why s", 0)]:
         shown, piped = "\n".join(person(*words.split(), status=status)), said(online(*words.split()), status)
