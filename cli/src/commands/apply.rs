@@ -18,7 +18,7 @@ use registrar_explain::judge::Effort;
 use registrar_model::{ContextName, Subject};
 use registrar_schema_files::Project;
 use registrar_schema_files::review::{
-    AddedVersions, Outcome, Review, SchemaReport, SchemaResult, SuccessiveVersions, force_if_refused,
+    AddedVersions, Obstacle, Outcome, Review, SchemaReport, SchemaResult, SuccessiveVersions, force_if_refused,
 };
 use registrar_transfer::{Finding, FolderApply, PlannedSubject, PlannedVersion, SchemaFolder, Verdict};
 use serde_json::{Value, json};
@@ -136,7 +136,7 @@ fn verdict_of(outcome: &Outcome) -> Verdict {
     match (outcome.cleared, outcome.obstacle) {
         (Some(_), _) if outcome.report.verdict == SchemaResult::Accepted => Verdict::Approved,
         (Some(_), _) => Verdict::Passes,
-        (None, None) => Verdict::Refused,
+        (None, None | Some(Obstacle::ContentRule)) => Verdict::Refused,
         (None, Some(_)) => Verdict::Incompatible,
     }
 }
@@ -159,8 +159,9 @@ impl SubjectReview {
     ) -> Result<Self, Failure> {
         let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config, review).await;
         let mut outcomes = BTreeMap::new();
-        for PlannedVersion { number, file, body, referenced } in subject.versions {
-            let outcome = versions.add(file.display().to_string(), &body, referenced, project.settings_at(&file)?);
+        for PlannedVersion { number, file, body, trial, referenced } in subject.versions {
+            let outcome =
+                versions.add(file.display().to_string(), &body, trial, referenced, project.settings_at(&file)?);
             outcomes.insert(number, Box::pin(outcome).await?);
         }
         Ok(Self { subject: subject.name, outcomes, versions: versions.finish() })
@@ -191,7 +192,7 @@ impl SubjectReview {
             return Err("the version has not been judged".into());
         };
         let mut cleared = *cleared;
-        if report.verdict == SchemaResult::Accepted {
+        if report.verdict == SchemaResult::Accepted && !cleared.is_forced() {
             cleared = force_if_refused(client, &self.subject, &body, cleared).await?;
         }
         Ok(cleared.registration(&self.subject, body))

@@ -85,7 +85,7 @@ pub(crate) enum ToolCommand {
     Apply(apply::Apply),
     /// Check that the data of a registry is consistent
     ///
-    /// Run it after a restore or a crash. It judges no new schema: for that, take `check` for compatibility, `lint` for lost values, or `validate` for a dry run of `register`.
+    /// Run it after a restore or a crash. It judges no new schema: for that, take `check`, or `validate` for a dry run of `register`.
     Verify(verify::Verify),
     /// Check that the registry responds and accepts the credentials
     Health(health::Health),
@@ -115,7 +115,7 @@ pub(crate) enum ToolCommand {
     Lookup(lookup::Lookup),
     /// Ask a registrar whether it would accept a schema, with all its rules
     ///
-    /// It is a dry run of `register` for one file. For a folder, or without a registry, take `check`. To fail on lost values that no rule forbids, take `lint`. To test the registry's stored data, take `verify`.
+    /// It is a dry run of `register` for one file. For a folder, or without a registry, take `check`. To test the registry's stored data, take `verify`.
     Validate(validate::Validate),
     /// Create, review and approve drafts
     Drafts(drafts::Drafts),
@@ -141,14 +141,14 @@ pub(crate) enum ToolCommand {
     Rules(rules::Rules),
     /// Associate topics with subjects
     Associations(associations::Associations),
-    /// Check compatibility with a subject, or offline with files, folders or git revisions
+    /// Check a change against a subject, or offline against files, folders or git revisions
     ///
-    /// It only warns of a compatible change that loses values; to fail on that, run `lint` too. For a dry run of `register`, take `validate`. To test the registry's stored data, take `verify`.
+    /// It refuses an incompatible change, and one that loses values or ends an encryption. For a dry run of `register`, take `validate`. To test the registry's stored data, take `verify`.
     #[command(alias = "compat")]
     Check(check::Check),
-    /// Find mistakes that a compatibility check lets through
+    /// Check a change, and apply the rules of good practice too
     ///
-    /// It fails on lost or misread values, but not on every incompatible change, so run `check` too. To try a registry's own rules, take `validate`. To test the registry's stored data, take `verify`.
+    /// It fails on all that `check` refuses, and also on lint rules and undecided losses. To try a registry's own rules, take `validate`. To test the registry's stored data, take `verify`.
     Lint(lint::Lint),
     /// Show what changed between two schemas or folders, field by field
     Diff(diff::Diff),

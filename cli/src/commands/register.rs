@@ -31,7 +31,8 @@ impl Register {
             let refused_imports = judged.refused_imports(Style::of(&Terminal::Normal));
             if !refused_imports.is_empty() {
                 Terminal::Normal.report(&refused_imports);
-                return Err(Exit::Finding.because("an import is refused; nothing is written"));
+                let hint = if self.force { ", and --force does not cover imports" } else { "" };
+                return Err(Exit::Finding.because(format!("an import is refused{hint}; nothing is written")));
             }
 
             let cleared = cleared_or_refused(&judged.outcome, output)?;

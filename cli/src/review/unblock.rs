@@ -6,6 +6,7 @@ use crate::terminal::Terminal;
 use registrar_access::Action;
 use registrar_api::{ErrorCode, RefusedRequest};
 use registrar_client::{Failure, RegistryClient, Reporter};
+use registrar_explain::hazards::HazardKind;
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, REGISTRY_FLAGS};
 use registrar_schema_files::review::{Opinion, Review, SchemaReport, Style, SubjectCheck, SubjectState};
@@ -88,6 +89,9 @@ pub(crate) async fn explain(
 
     let mut lines = report.lines(style);
     lines.extend(registering_steps(client, subject, refused, Action::RegisterUnchecked).await);
+    if report.findings.iter().any(|finding| finding.kind == HazardKind::EncryptionEnds.name()) {
+        lines.push("  Force does not approve the ended encryption. If that is intended too, add the --accept that `register` prints.".to_owned());
+    }
     Ok((lines, report))
 }
 

@@ -77,6 +77,8 @@ pub struct PlannedVersion {
     pub file: PathBuf,
     /// The body of the request that registers the version. Its references have the folder's version numbers.
     pub body: Value,
+    /// That body with the registry's version numbers, if the registry can judge it before anything else is written.
+    pub trial: Option<Value>,
     /// The texts of all schemas that the version refers to.
     pub referenced: Vec<NamedText>,
 }
@@ -103,6 +105,8 @@ pub struct FolderApply<'a> {
     folder: &'a Inventory,
     /// The registry's version number for each version of the folder that the registry is known to have.
     numbers: RefCell<BTreeMap<VersionKey, u32>>,
+    /// The request of each missing version that depends on no other change of the plan.
+    trials: RefCell<BTreeMap<VersionKey, Value>>,
     /// By subject, the stored metadata and rules of each version that `write` has registered.
     registered: RefCell<BTreeMap<String, Vec<Value>>>,
     /// The changes of metadata and rules that the plan makes in each scope's configuration.
@@ -118,6 +122,7 @@ impl<'a> FolderApply<'a> {
             api,
             folder: &folder.0,
             numbers: RefCell::default(),
+            trials: RefCell::default(),
             registered: RefCell::default(),
             config_changes: RefCell::default(),
             registry_flags,
@@ -191,6 +196,7 @@ impl<'a> FolderApply<'a> {
             number: key.number,
             file: self.folder.files[key].clone(),
             body: json!(self.folder.versions[key].content),
+            trial: self.trials.borrow_mut().remove(key),
             referenced: soundness::referenced_texts(self.folder, key),
         };
         let work = async |(subject, keys): (&Subject, Vec<&VersionKey>)| {
@@ -314,6 +320,7 @@ impl<'a> FolderApply<'a> {
             _ => return plan_line(FindingKind::Register, ", checked after the changes before it"),
         };
 
+        self.trials.borrow_mut().insert(key.clone(), body.clone());
         match self.api.find(calls::check_compatibility(shown(&key.subject), body)).await? {
             Some(verdict) if !verdict.is_compatible => {
                 let causes =

@@ -170,6 +170,19 @@ def test_a_change_without_proven_harm_passes(online, tmp_path, kind, language, w
     assert added(before, change.stored()) == WAYS[way]
 
 
+@pytest.mark.parametrize("way", [way for way in WAYS if "--git" not in way and way != "tag"])
+def test_a_content_rule_that_allows_force_is_approved_in_the_same_way(online, tmp_path, way):
+    change = Change(online, tmp_path, "unreserved", "PROTOBUF", PASSED["unreserved", "PROTOBUF"])
+    change.prepare(way)
+    said(online("rules", "add", "--preset", "evolution-lint"))
+    before = change.stored()
+
+    refusal = change.send(way)
+    assert refusal.is_refused and change.stored() == before
+    assert not change.send(way, refusal.approval).is_refused
+    assert added(before, change.stored()) == WAYS[way]
+
+
 @pytest.mark.parametrize("language", EXTENSIONS)
 def test_the_id_of_a_pull_request_approves_the_same_change_everywhere(online, tmp_path, language):
     change = Change(online, tmp_path, "loss", language, REFUSED["loss", language])

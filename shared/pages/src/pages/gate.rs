@@ -28,6 +28,8 @@ pub(super) struct Judged<'a> {
     pub(super) validation: Validation,
     /// The registry's warning of lost data.
     pub(super) loss: Option<String>,
+    /// Whether the content rules that refuse the schema allow force.
+    are_rules_forceable: bool,
     /// The parsed schema and its assessment, or why there is none. `None` if no new version would come of it.
     pub(super) assessed: Option<Result<(Version, Assessment), PageError>>,
 }
@@ -75,8 +77,14 @@ impl<'a> Judged<'a> {
         normalize: bool,
     ) -> Result<Self, PageError> {
         let api = page.api.through_alias();
-        let (validation, loss) =
-            api.fetch_with_loss(calls::rules::validate(name_of(asked), body).flag("normalize", normalize)).await?;
+        let mut trial = calls::rules::validate(name_of(asked), body).flag("normalize", normalize);
+        let (validation, loss) = api.fetch_with_loss(trial.clone()).await?;
+        let mut are_rules_forceable = false;
+        if refusing(&validation).next().is_some() {
+            trial.body.get_or_insert_default()["pending"] = json!({"force": true, "permittedWriter": true});
+            are_rules_forceable = api.fetch_with_loss(trial).await?.0.is_valid;
+        }
+
         let (summary, unread) = match none_if_not_found(api.summary(asked).await) {
             Ok(summary) => (summary, None),
             Err(error) if error.is_denial() => (None, Some(error)),
@@ -84,7 +92,7 @@ impl<'a> Judged<'a> {
         };
 
         let subject = summary.as_ref().map_or(asked, |summary| &summary.subject).clone();
-        let mut judged = Self { subject, summary, content, validation, loss, assessed: None };
+        let mut judged = Self { subject, summary, content, validation, loss, are_rules_forceable, assessed: None };
         if !judged.is_invalid() && judged.validation.is_new != Some(false) {
             judged.assessed = Some(match unread {
                 Some(error) => Err(error),
@@ -116,6 +124,10 @@ impl<'a> Judged<'a> {
         self.validation.is_compatible == Some(false)
     }
 
+    fn needs_force(&self) -> bool {
+        self.is_incompatible() || self.are_rules_forceable
+    }
+
     /// Returns the number of the version that was compared, or 0 if the subject has none.
     pub(super) fn latest_version(&self) -> u32 {
         self.summary.as_ref().and_then(|summary| summary.latest_version).unwrap_or_default()
@@ -136,7 +148,7 @@ impl<'a> Judged<'a> {
         problems.extend(violations.map(|violation| Problem::ContentRule {
             violation,
             found: None,
-            is_forceable: false,
+            is_forceable: self.are_rules_forceable,
         }));
         problems
     }
@@ -168,7 +180,7 @@ impl<'a> Judged<'a> {
     pub(super) fn cleared(&self, page: &Page<'_>) -> Result<Cleared, PageError> {
         let approvals = page.fields.given(ACCEPT_FIELD).map(str::parse).transpose().map_err(PageError::invalid)?;
         match self.decide(&approvals.unwrap_or_default()).cleared {
-            Some(cleared) if self.is_incompatible() => Ok(cleared.forced()),
+            Some(cleared) if self.needs_force() => Ok(cleared.forced()),
             Some(cleared) => Ok(cleared),
             None => Err(self.refusal()),
         }
@@ -190,7 +202,7 @@ impl<'a> Judged<'a> {
     /// Renders the box with which the visitor confirms the findings, if they refuse the schema and can be approved.
     pub(super) fn confirmation(&self, page: &Page<'_>) -> Markup {
         let may_force = page.may_change(Action::RegisterUnchecked, Resource::Subject(&self.subject));
-        let is_possible = !self.is_incompatible() || may_force || page.may_propose(&self.subject);
+        let is_possible = !self.needs_force() || may_force || page.may_propose(&self.subject);
         html! {
             @if let Some(id) = self.decide(&Approvals::default()).offered_id().filter(|_| is_possible) {
                 label.choice {

@@ -3,7 +3,7 @@
 use super::hazards::newly_encrypted;
 use super::opinion::{Opinion, try_dry_run};
 use super::review::Review;
-use super::subject_check::{Outcome, SubjectCheck};
+use super::subject_check::{Obstacle, Outcome, SubjectCheck};
 use super::unapplied_rules::UnappliedRules;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
@@ -13,7 +13,7 @@ use crate::review::history::subject_state::{StoredVersion, SubjectState};
 use crate::review::report::finding::{Finding, REFUSED};
 use registrar_api::{SchemaString, Validation};
 use registrar_client::view::ScopeConfig;
-use registrar_client::{Failure, RegistryClient, Reporter, Silent, calls};
+use registrar_client::{Call, Failure, RegistryClient, Reporter, Silent, calls};
 use registrar_explain::hazards::{LatestChange, Rules, encryption_note};
 use registrar_explain::judge::Cleared;
 use registrar_explain::violations::refusing;
@@ -95,10 +95,12 @@ impl<'a> SuccessiveVersions<'a> {
 
     /// Judges the version that a registration with this `body` would create. Nothing is written. `referenced` has the
     /// texts of all schemas that it refers to, and `of_file` the settings of its file, for their `accept` entries.
+    /// `trial` is the body for a dry run, if the registry can make one already.
     pub async fn add(
         &mut self,
         label: String,
         body: &Value,
+        trial: Option<Value>,
         referenced: Vec<NamedText>,
         of_file: Settings,
     ) -> Result<Outcome, Failure> {
@@ -113,9 +115,16 @@ impl<'a> SuccessiveVersions<'a> {
         }
 
         let settings = Settings { name: of_file.name, accepted: of_file.accepted, ..Settings::of_request(body) };
-        let check = SubjectCheck::new(self.client, &self.state, self.review).with_settings(settings);
-        let mut outcome = check.decide(&schema, Opinion::Unknown).await?;
-        if outcome.cleared.is_some() && outcome.obstacle.is_some() && !self.has_dry_runs(body).await? {
+        let mut check = SubjectCheck::new(self.client, &self.state, self.review).with_settings(settings);
+        check.trial = trial.map(|body| dry_run_call(&self.state.asked, body));
+        let mut verdict = None;
+        if let Some(call) = &check.trial {
+            verdict = try_dry_run(self.client, &self.state.asked, call, &Silent).await?;
+        }
+
+        let mut outcome = check.decide(&schema, Opinion::of(verdict.as_ref(), None)).await?;
+        let is_unconfirmed = outcome.cleared.is_some() && outcome.obstacle == Some(Obstacle::Unforceable);
+        if is_unconfirmed && !self.has_dry_runs(body).await? {
             outcome.cleared = None;
             outcome.report.withdraw_approvals();
             let why =
@@ -162,7 +171,10 @@ pub async fn force_if_refused(
 }
 
 async fn dry_run(client: &RegistryClient, subject: &str, body: &Value) -> Result<Option<Validation>, Failure> {
-    let mut body = body.clone();
+    try_dry_run(client, subject, &dry_run_call(subject, body.clone()), &Silent).await
+}
+
+fn dry_run_call(subject: &str, mut body: Value) -> Call<Validation> {
     body["pending"] = json!({"permittedWriter": true});
-    try_dry_run(client, subject, &calls::rules::validate(subject, body), &Silent).await
+    calls::rules::validate(subject, body)
 }
