@@ -96,11 +96,16 @@ pub(crate) struct Comparison {
 impl Comparison {
     /// Judges a schema at `level`. The result for FULL also serves BACKWARD and FORWARD, and likewise for the
     /// transitive levels. A direction is decided by its first incompatible version.
-    pub(crate) async fn of(page: &Page<'_>, request: ComparisonRequest<'_>, level: Level) -> Result<Self, PageError> {
+    pub(crate) async fn of(
+        page: &Page<'_>,
+        request: ComparisonRequest<'_>,
+        level: Level,
+        reach: Reach,
+    ) -> Result<Self, PageError> {
         page.api.ui_request.admit(usize::MAX).await;
 
         let mut comparer = VersionComparer::new(page, request, level);
-        let newest_metadata = comparer.compare_with_earlier_versions().await?;
+        let newest_metadata = comparer.compare_with_earlier_versions(reach).await?;
 
         let VersionComparer { mut comparison, judge, added, .. } = comparer;
         comparison.record(judge.finish(), &added);
@@ -134,6 +139,11 @@ impl Comparison {
             }
         }
         self.problems.extend(judgment.problems);
+    }
+
+    /// Returns whether a break or a loss is found.
+    pub(crate) fn has_harm(&self) -> bool {
+        self.problems.iter().any(|problem| problem.explained().is_some())
     }
 
     /// Returns the sentences about what is not judged.
@@ -251,9 +261,9 @@ impl<'a> VersionComparer<'a> {
 
     /// Goes through the earlier versions, the newest first, and records each as skipped or compared. It stops once no
     /// older version can change the verdict. Returns the metadata of the newest version that it has read.
-    async fn compare_with_earlier_versions(&mut self) -> Result<Option<Metadata>, PageError> {
+    async fn compare_with_earlier_versions(&mut self, reach: Reach) -> Result<Option<Metadata>, PageError> {
         let ComparisonRequest { metadata, summary, previous_version, rules, .. } = self.request;
-        let mut selector = VersionSelector::new(self.level, rules.config.group_of(metadata), Reach::Records);
+        let mut selector = VersionSelector::new(self.level, rules.config.group_of(metadata), reach);
         let versions = earlier_versions(summary, previous_version);
         let mut reader = ReadAhead::new(self.api, &summary.subject, versions_to_read(&versions, &selector));
 
@@ -261,7 +271,8 @@ impl<'a> VersionComparer<'a> {
         let mut newest_metadata = None;
         for (version, availability) in versions {
             let may_decide = self.added.is_empty() || self.level.is_transitive();
-            if !(if may_decide { self.judge.needs_deciding() } else { self.judge.needs_records() }) {
+            let is_needed = if may_decide { self.judge.needs_deciding() } else { self.judge.needs_records() };
+            if !is_needed || selector.is_done() {
                 break;
             }
             if let Some(reason) = selector.skips(availability) {

@@ -11,6 +11,7 @@ use registrar_explain::hazards::{
     Contract, Hazard, HazardKind, InheritedRules, Rules, find_hazards, find_newly_encrypted, find_unfindable,
 };
 use registrar_explain::judge::Problem;
+use registrar_formats::succession::Reach;
 use registrar_model::{Level, Metadata, Subject};
 use serde_json::{Value, json};
 
@@ -46,7 +47,7 @@ impl Assessment {
 
         Box::pin(assessment.review_rules(page, new)).await?;
         assessment.comparison = match assessment.request(page, new) {
-            Some(request) => Comparison::of(page, request, level).await?,
+            Some(request) => Comparison::of(page, request, level, Reach::Records).await?,
             None => Comparison::of_first(page, new.schema, assessment.rules(page), level),
         };
         Ok(assessment)

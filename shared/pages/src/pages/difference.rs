@@ -17,6 +17,7 @@ use registrar_client::calls;
 use registrar_client::calls::Setting;
 use registrar_explain::CheckConfig;
 use registrar_formats::review;
+use registrar_formats::succession::Reach;
 use registrar_formats::{Schema, Strictness};
 use registrar_model::{Level, Reference, Subject};
 use serde_json::{Value, json};
@@ -214,8 +215,10 @@ async fn changed_references(page: &Page<'_>, old: &StoredVersion, new: &StoredVe
 }
 
 async fn verdicts_by_level(page: &Page<'_>, question: ComparisonRequest<'_>) -> Result<Markup, PageError> {
-    let with_one = Comparison::of(page, question, Level::Full).await?;
-    let with_all = Comparison::of(page, question, Level::FullTransitive).await?;
+    let with_all = Comparison::of(page, question, Level::FullTransitive, Reach::Verdict).await?;
+    // If all versions agree with the new one, none can show drift, and they need not be read again.
+    let reach = if with_all.has_harm() { Reach::Records } else { Reach::Verdict };
+    let with_one = Comparison::of(page, question, Level::Full, reach).await?;
     let of_level = |level: Level| if level.is_transitive() { &with_all } else { &with_one };
     let in_force = question.summary.compatibility_level.as_deref().and_then(Level::parse);
     let row = |level| verdicts::row(page, &question.summary.subject, of_level(level), level, Some(level) == in_force);

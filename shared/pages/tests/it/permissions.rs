@@ -39,7 +39,7 @@ const CHANGES: [Change; 9] = [
 ];
 
 async fn a_change_is_offered_exactly_if_it_is_let_through(table: TestTable) {
-    let schema = record("double");
+    let schema = record("long").replacen('{', r#"{"doc":"new","#, 1);
     for (page, offer, target, fields, lowest) in CHANGES {
         let site = Site::new(table).await;
         site.register("a", "int").await;

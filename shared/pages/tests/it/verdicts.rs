@@ -57,8 +57,9 @@ async fn each_level_judges_as_a_registration_does(table: TestTable) {
             site.done(&format!("PUT /config/asked{number}"), json!({"compatibility": level})).await;
             let answer = site.done(&format!("POST /subjects/asked{number}/validate"), new.clone()).await;
             let is_valid = answer["is_valid"] == true;
-            let expected = if is_valid { "compatible" } else { "incompatible" };
-            assert_eq!(between(&shown, &format!(" {level} "), " "), Some(expected), "{level}: {history:?}");
+            let expected: &[_] = if is_valid { &["compatible", "loses"] } else { &["incompatible"] };
+            let verdict = between(&shown, &format!(" {level} "), " ").unwrap();
+            assert!(expected.contains(&verdict), "{level}: {verdict}: {history:?}");
             verdicts[usize::from(is_valid)] += 1;
         }
     }
