@@ -4,13 +4,17 @@
 use super::policy_filter::CANDIDATES;
 use crate::response_cache::PermissionTest::{Forbid, Permit};
 use crate::{HiddenId, Registry, RegistryError};
-use registrar_access::{Action, Resource};
+use registrar_access::{Action, EffectivePermissions, Resource};
 use registrar_model::{ContextName, NamePattern, SchemaId, Subject};
 use registrar_store::{StoreError, Usage};
 
 /// How many of the subject patterns in a caller's grants are searched, at most, for a readable subject that has a
 /// given schema id. Each costs one table read.
 const MOST_PATTERNS: usize = 100;
+
+fn reads_every_subject(permissions: &EffectivePermissions, context: &ContextName) -> bool {
+    permissions.own.is_none() && permissions.candidates(context) == [NamePattern::ALL]
+}
 
 impl Registry {
     /// Checks that the caller may fetch schemas by id in this context. With `REGISTRAR_IDS_BY=subject`, only a policy's
@@ -41,6 +45,10 @@ impl Registry {
 
     /// Whether the caller may read an id. Unlike [`Registry::may_read_id`], it searches for a readable subject itself.
     pub(crate) async fn is_id_readable(&self, context: &ContextName, id: SchemaId) -> Result<bool, StoreError> {
+        if self.permissions().is_some_and(|permissions| reads_every_subject(&permissions.effective, context)) {
+            return Ok(self.demand_ids(context).is_ok());
+        }
+
         let usage = if self.settings.ids_by_subject { self.search_usages(context, id).await? } else { None };
         if self.may_read_id(context, usage.as_ref()) {
             return Ok(true);
@@ -62,9 +70,7 @@ impl Registry {
     /// Whether the caller may learn the highest schema id of a context, which reveals how many schemas it has.
     pub(crate) fn may_count_ids(&self, context: &ContextName) -> bool {
         !self.settings.ids_by_subject
-            || self.enforced().is_none_or(|permissions| {
-                permissions.own.is_none() && permissions.candidates(context) == [NamePattern::ALL]
-            })
+            || self.enforced().is_none_or(|permissions| reads_every_subject(permissions, context))
     }
 
     /// Chooses the subject and version that a response names for a schema id. That is `found` if the caller may read
