@@ -127,7 +127,8 @@ impl ServedTable {
 
 /// Three references are more than one transaction gives back.
 fn settings() -> Settings {
-    Settings { pins_per_commit: 2, ..with_destination() }
+    // Only with `exact_confluent` does the switch to IMPORT remove versions, which takes several steps.
+    Settings { pins_per_commit: 2, exact_confluent: true, ..with_destination() }
 }
 
 /// With local keys, and the destination that the rows of exporters name.

@@ -211,7 +211,7 @@ pub fn race(
             let runtime = instant_runtime(1_000 + index as u64);
             let turns = Turns { behind: behind.clone(), ..client_table(world_now, ground, &queue, &scheduler, index) };
             let store = Store::new(Arc::new(turns), runtime);
-            let settings = Settings { pins_per_commit: 2, search: scenario.searches(), ..Settings::default() };
+            let settings = Settings { pins_per_commit: 2, search: scenario.searches(), ..scenario.settings() };
             let unused = (!scenario.searches()).then_some(ProtocolGuard::Step(ProtocolStep::SearchHint));
             let registry = Registry::new(store.without(dropped.into_iter().chain(unused)), settings);
             Task::new(client(registry, queue.clone(), index, operations, scenario.subjects.clone(), notes.clone()))

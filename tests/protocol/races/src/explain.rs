@@ -42,7 +42,8 @@ pub struct Explainer<'a> {
 /// A registry after the scenario's first part.
 pub fn world(scenario: &Scenario, table: TestTable, dropped: Option<CacheRule>) -> InMemory {
     finish(async {
-        let world = table.registry_without(dropped, instant_runtime(1)).await;
+        let mut world = table.registry_without(dropped, instant_runtime(1)).await;
+        world.registry = world.registry_with(scenario.settings());
         for operation in &scenario.setup {
             // A refused operation of the first part is part of it as well.
             let _ = Box::pin(perform(&world.registry, operation)).await;

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use registrar_harness::schemas::subject;
-use registrar_model::ContextName;
+use registrar_model::{ContextName, Mode};
+use registrar_registry::Settings;
 
 use crate::made::made;
 use crate::operation::Operation;
@@ -83,6 +84,14 @@ impl Scenario {
     /// Whether it imports ids.
     pub fn imports(&self) -> bool {
         self.setup.iter().chain(self.clients.iter().flatten()).any(|step| matches!(step, Operation::Import { .. }))
+    }
+
+    /// The settings of its registry. A scenario with the mode IMPORT behaves like Confluent's registry, because only
+    /// then do the switch and an import remove soft-deleted versions.
+    pub fn settings(&self) -> Settings {
+        let switches = |step: &Operation| matches!(step, Operation::SetMode { mode: Some(Mode::Import), .. });
+        let exact_confluent = self.setup.iter().chain(self.clients.iter().flatten()).any(switches);
+        Settings { exact_confluent, ..Settings::default() }
     }
 
     /// Whether an operation is not of one moment, so that only the table is checked.

@@ -52,7 +52,9 @@ pub fn run(case: &'static Case, seed: u64, without: Option<Without>) -> Option<S
     finish(world.registry.create_key(&READER.item(&[]))).unwrap();
     let table = Piecemeal::new(world.table(), queue.clone(), without == Some(Without::Raise));
     let process = |seed, response_cache| {
-        let registry = Registry::new(Store::new(Arc::new(table.clone()), clock.runtime(seed)), Settings::default());
+        // Only with this setting does the switch to IMPORT remove versions.
+        let settings = Settings { exact_confluent: true, ..Settings::default() };
+        let registry = Registry::new(Store::new(Arc::new(table.clone()), clock.runtime(seed)), settings);
         let auth = AuthOptions { mode: Some(AccessMode::Keys), ..AuthOptions::default() };
         service(registry, HttpOptions { auth, response_cache, ..HttpOptions::default() })
     };
