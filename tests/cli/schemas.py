@@ -76,7 +76,9 @@ def every_level_agrees_with_a_registration():
                 online = registrar("check", new, "--verbose", "--subject", subject, url)
                 status = registrar("register", subject, new, url).returncode
                 seen = [(done.returncode, "would be accepted" in done.stdout) for done in (offline, online)]
-                checks.equal(seen, [(status, status == 3)] * 2, subject)
+                is_drift = extension == "proto" and level in ("BACKWARD", "FULL")
+                checks.equal(seen, [(3, False) if is_drift else (status, status == 3)] * 2, subject)
+                checks.equal(status, offline.returncode, subject + " is registered as it is checked")
 
 
 def referring_files(leaf):
@@ -100,7 +102,7 @@ def each_version_has_its_own_references():
         put("old/" + path, content)
         put("new/" + path, content)
     commit()
-    expect("check new --git HEAD", 0, "compatible")
+    expect("check new --git HEAD", 0, "unchanged")
     changed = [put("new/" + path, content) for path, content in referring_files("boolean").items()]
     for earlier in ("--against=old", "--git=HEAD", "--against=git:HEAD:old"):
         reports = answer("check", "new", earlier)
@@ -122,9 +124,9 @@ def git_history():
     put("a,b%.avsc", "{")
     git("clone", "--depth=1", Path.cwd().as_uri(), "shallow")
     for row in (
-        ("check s --git HEAD", 0, "s/b.avsc: new"), ("check s --git HEAD --level backward_transitive", 3, "left out"),
+        ("check s --git HEAD", 3, "s/b.avsc: new"), ("check s --git HEAD --level backward_transitive", 3, "left out"),
         ("lint s --git HEAD", 3, "number-reused"), ("lint s --git HEAD --ignore M.b", 0, "clean"),
-        ("lint shallow/s --git HEAD", 2, "unshallow"), ("check s --git typo", 1, "typo"), ("check typo --git HEAD", 1, "typo"),
+        ("lint shallow/s --git HEAD --level full_transitive", 2, "unshallow"), ("check s --git typo", 1, "typo"), ("check typo --git HEAD", 1, "typo"),
         ("check s --against git:HEAD:typo", 1, "typo"), ("check s --against s/a.proto", 2, "folder"), ("check s", 2, "--against"),
         ("check shallow/s --against s", 0, "s/b.avsc is removed"), ("check s/b.avsc --against s/a.proto", 3, "SCHEMA_TYPE_CHANGED"),
         ("check a,b%.avsc --git HEAD --format github", 3, "::error file=a%2Cb%25.avsc,line=1,title=INVALID_SCHEMA::"),
@@ -145,9 +147,9 @@ def lints():
         ("proto", ["enum E { A = 0; B = 1; }", "enum E { A = 0; }"], ["number-not-reserved M.E.B"]),
         ("proto", ["int32 a = 1;", "reserved 1; int32 a = 2;"], ["name-reused M.a"]),
         ("proto", ['reserved 1; reserved "a";', "int32 a = 1;"], ["number-reused M.a", "name-reused M.a"]),
-        ("avsc", [record(a="int"), record(), record(a="string")], ["name-reused R.a"]),
+        ("avsc", [record(a="int"), record(), record(a="string")], ["name-reused R.a", "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0"]),
         ("avsc", [record(a="int"), record(a="long")], []),
-        ("avsc", [record(a="int"), record(b="int")], ["rename-without-alias R.b"]),
+        ("avsc", [record(a="int"), record(b="int")], ["rename-without-alias R.b", "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0"]),
         ("avsc", [record(a="int"), record(b=("int", {"aliases": ["a"]}))], []),
         ("avsc", [record(a=record("A")), record("S", a=record("B"))], ["rename-without-alias S", "rename-without-alias B"]),
         ("avsc", [record(), {**record("S"), "aliases": ["R"]}], []),
@@ -155,7 +157,7 @@ def lints():
         *earlier, new = versions(extension, map(message, contents) if extension == "proto" else contents)
         found = answer("lint", new, "--allow=no-default", "--against", *earlier)[0]["findings"]
         checks.equal(["%(kind)s %(path)s" % one for one in found], expected, "lint: %s" % expected)
-    found = answer("lint", put("a.avsc", record(a="int", b=("null", {"default": None}))))[0]["findings"]
+    found = answer("lint", put("a.avsc", record(a="int", b=("null", {"default": None}))), "--against", put("empty.avsc", record()), "--level=none")[0]["findings"]
     checks.equal([(one["kind"], one["path"]) for one in found], [("no-default", "R.a")], "null is a default")
 
 
