@@ -91,9 +91,10 @@ def verdicts_of_another_registry():
     version = (200, {"subject": "a", "id": 1, "version": 1, "schema": '"long"'})
     old_subject = {"/config/a": (404, {"error_code": 40401}), "/config": (200, {"compatibilityLevel": "FULL"}),
                    "/subjects/a/versions": (200, [1]), "/subjects/a/versions/1": version, "/subjects/a/versions/latest": version}
+    new_subject = dict.fromkeys(["/subjects/a", "/subjects/a/versions", "/subjects/a/versions/latest"], (404, {"error_code": 40401}))
     check = ("check a.avsc --subject a", "/compatibility/subjects/a/versions")
     for line, route, answers, others, status, shown in (
-        ("register a a.avsc", "/subjects/a/versions", [BUSY, (200, {"id": 7})], {}, 0, "id  7\n"),
+        ("register a a.avsc", "/subjects/a/versions", [BUSY, (200, {"id": 7})], new_subject, 0, "id  7\n"),
         (*check, [NO_ROUTE], old_subject, 3, "TYPE_MISMATCH"),
         (*check, [(200, {"is_compatible": True})], old_subject, 0, "verdict counts"),
         (*check, [(200, {"is_compatible": False, "messages": ["own rule"]})], {"/config/a": (403, {})}, 3, "own rule"),
@@ -154,7 +155,7 @@ def oauth():
 
 def sigv4():
     with scripted((200, {"id": 1}), route="POST /stage/subjects/%3A.a%3Ab%2Fc%20d/versions", others={}) as (url, seen):
-        registrar("register", ":.a:b/c d", write("a.avsc", '"int"'), "--normalize", "--url", url + "/stage", env={
+        registrar("register", ":.a:b/c d", write("a.avsc", '"int"'), "--normalize", "--force", "--url", url + "/stage", env={
             "REGISTRAR_SIGV4_SERVICE": "execute-api", "REGISTRAR_SIGV4_REGION": "eu-west-1",
             "AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_SESSION_TOKEN": "session"})
     sent = seen[0]

@@ -54,16 +54,19 @@ def a_replica_writes_nothing():
 
 def a_loss_is_logged_and_the_preset_refuses_it():
     before, after = ({"schema": json.dumps({"type": "long", "logicalType": "timestamp-" + unit})} for unit in ("millis", "micros"))
+    narrower = [{"schema": json.dumps({"type": "bytes", "logicalType": "decimal", "precision": digits})} for digits in (9, 4)]
     with Engine() as engine, tempfile.TemporaryFile() as log:
         create_table(engine, "losses")
         with Function(WRITE, engine, "losses", OPEN, log=log) as function:
             function.invoke("POST", "/config/validation/rules", {"preset": "evolution-lint", "subjects": ["guarded"]})
-            statuses = [function.invoke("POST", f"/subjects/{name}/versions", body)[0] for name in ("free", "guarded") for body in (before, after)]
-        checks.equal(statuses, [200, 200, 200, 422], "only the chosen subject refuses another unit")
+            statuses = [function.invoke("POST", f"/subjects/{name}/versions", body)[0] for name in ("free", "guarded") for body in narrower]
+            units = [function.invoke("POST", "/subjects/time/versions", body)[0] for body in (before, after)]
+        checks.equal(statuses, [200, 200, 200, 422], "only the chosen subject refuses a smaller precision")
+        checks.equal(units, [200, 409], "every subject refuses another unit")
         log.seek(0)
         checks.equal(log.read().count(b"can lose or misread data"), 1, "the accepted loss is logged")
         with Function(READ, engine, "losses", OPEN) as function:
-            checks.equal(function.invoke("POST", "/compatibility/subjects/guarded/versions", after), (200, {"is_compatible": False}), "a check agrees")
+            checks.equal(function.invoke("POST", "/compatibility/subjects/guarded/versions", narrower[1]), (200, {"is_compatible": False}), "a check agrees")
 
 
 def a_line_of_the_log_has_plain_ids():

@@ -71,7 +71,8 @@ def an_upgrade_goes_on():
                 if upgrade.wait(60) >= 0:
                     break
         checks.true(upgrade.returncode == 0 and kills > 2, "the upgrade ends after %d kills" % kills, repr(upgrade))
-        with Serve(*engine.arguments("old"), env=ENV) as server:
+        # The recorded answers are from a release that behaved like Confluent's registry.
+        with Serve(*engine.arguments("old"), env={**ENV, "REGISTRAR_EXACT_CONFLUENT": "true"}) as server:
             for line in filter(lambda line: "call" in line, LAYOUT_1):
                 body = Http(server.url).send(*line["call"].split(), line["body"]).body
                 answer = json.loads(body or "null", object_hook=lambda one: {name: one[name] for name in one if name != "ts"})

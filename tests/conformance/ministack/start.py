@@ -56,7 +56,8 @@ def the_wait_for_a_table_is_logged():
         log.seek(0)
         said = log.read().decode()
     checks.true("waiting until it is active" in said and "the table is active" in said, "the log tells of the wait", said)
-    checks.equal(engine.calls.count("DescribeTable"), 6, "the ready line follows the creation")
+    # One more call asks whether the table is protected.
+    checks.equal(engine.calls.count("DescribeTable"), 7, "the ready line follows the creation")
 
 
 def a_signal_ends_the_wait():
