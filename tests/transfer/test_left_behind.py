@@ -118,7 +118,7 @@ def test_a_missing_or_circular_reference_stops_only_its_subject(target, referred
     user = referrer("R", referred)
     dump([schema("fine", 1, 1), stored("user", 2, user["schema"], references=user["references"], deleted=True)])
     assert ("user", "reference") in run("import", target, "--from-topic-dump", "dump", status=3).kinds("differences")
-    assert list(target.versions()) == [("fine", 1)] and target.register("new", A) == 3
+    assert list(target.versions()) == [("fine", 1)] and target.register("new", A) == 100_002
 
 
 def test_the_notices_of_kcat_and_the_jvm_are_skipped_and_a_short_dump_is_counted(target):

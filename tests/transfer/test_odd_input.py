@@ -61,7 +61,7 @@ def test_a_text_that_is_unreadable_or_refused_stops_only_its_subject(start):
     dump([schema("fine", 1, 1), stored("broken", 2, "{"), user, stored("large", 4, record("L" * 3000))])
     ended = run("import", target, "--from-topic-dump", "dump", status=3)
     assert {("broken", "text"), ("large", "text")} <= ended.kinds("differences") and list(target.versions()) == [("fine", 1)]
-    assert [target.mode(name) for name in ("fine", "large")] == [None, None] and target.register("new", '"int"') == 5
+    assert [target.mode(name) for name in ("fine", "large")] == [None, None] and target.register("new", '"int"') == 100_004
 
 
 def test_the_indented_records_of_rpk_are_read(target):

@@ -61,8 +61,9 @@ def test_a_dump_of_confluent_gives_its_answers(target, suffix):
     assert sum(bool(answer) for path, (_, answer) in answers.items() if path.startswith("/associations")) == 2
 
 
-def test_the_producers_of_confluent_get_their_ids(source, target):
+def test_the_producers_of_confluent_get_their_ids(start, target):
     """A twin gets the requests that Confluent got. Each of them is then repeated on both, where it must find the same."""
+    source = start(REGISTRAR_EXACT_CONFLUENT="true")
     load(target, recorded("confluent/schemas.dump"))
     requests = json.loads(recorded("confluent/requests.json"))
     for method, path, body, *_ in requests:

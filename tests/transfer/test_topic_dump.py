@@ -35,7 +35,7 @@ def test_records_are_replayed_in_their_order(target, form):
     assert ids(target) == {("a", 1): (1, True), ("a", 2): (2, True), ("a", 3): (3, False), ("b", 1): (4, True)}
     assert target.must("GET", "/config/a?defaultToGlobal=true") == {"compatibilityLevel": "FULL"}
     assert (target.mode("a"), target.must("GET", "/subjects/nickname/versions")) == ("READONLY", [3])
-    assert (target.register("new", '"int"'), target.register(":.c:new", '"int"')) == (78, 6)
+    assert (target.register("new", '"int"'), target.register(":.c:new", '"int"')) == (100_077, 100_077)
 
 
 @pytest.mark.parametrize("form", ["rpk", "with time and offset"])
