@@ -10,9 +10,11 @@ from fastavro.schema import fingerprint, to_parsing_canonical_form
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.access.workplace import MEMORY, checks, registrar, run_all
+from serve.http_client import Http
 from serve.process import Serve, binary, clean_env
 
 LEVELS = "NONE BACKWARD BACKWARD_TRANSITIVE FORWARD FORWARD_TRANSITIVE FULL FULL_TRANSITIVE".split()
+NO_DEFAULT = "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0"
 
 
 def put(name, content):
@@ -74,11 +76,13 @@ def every_level_agrees_with_a_registration():
                 answer("config", subject, "--level", level, url)
                 offline = registrar("check", new, "--verbose", "--level", level, "--against", *earlier)
                 online = registrar("check", new, "--verbose", "--subject", subject, url)
+                body = {"schemaType": {"avsc": "AVRO", "json": "JSON", "proto": "PROTOBUF"}[extension], "schema": Path(new).read_text()}
+                breaks = not Http(server.url).post("/compatibility/subjects/%s/versions" % subject, body).json["is_compatible"]
                 status = registrar("register", subject, new, url).returncode
                 seen = [(done.returncode, "would be accepted" in done.stdout) for done in (offline, online)]
-                is_drift = extension == "proto" and level in ("BACKWARD", "FULL")
-                checks.equal(seen, [(3, False) if is_drift else (status, status == 3)] * 2, subject)
-                checks.equal(status, offline.returncode, subject + " is registered as it is checked")
+                checks.equal(seen, [(status, breaks)] * 2, subject)
+                # The Protobuf field returns with another type, which is a loss at the levels that let it pass.
+                checks.equal(status == 3, breaks or (extension == "proto" and level in ("BACKWARD", "FULL")), subject + ": the status")
 
 
 def referring_files(leaf):
@@ -123,10 +127,13 @@ def git_history():
     put("s/b.avsc", '"int"')
     put("a,b%.avsc", "{")
     git("clone", "--depth=1", Path.cwd().as_uri(), "shallow")
+    git("clone", "--depth=1", Path.cwd().as_uri(), "edited")
+    put("edited/s/a.proto", message("int32 b = 1;"))
     for row in (
         ("check s --git HEAD", 3, "s/b.avsc: new"), ("check s --git HEAD --level backward_transitive", 3, "left out"),
         ("lint s --git HEAD", 3, "number-reused"), ("lint s --git HEAD --ignore M.b", 0, "clean"),
-        ("lint shallow/s --git HEAD --level full_transitive", 2, "unshallow"), ("check s --git typo", 1, "typo"), ("check typo --git HEAD", 1, "typo"),
+        ("lint edited/s --git HEAD", 0, "unshallow"), ("lint edited/s --git HEAD --level backward_transitive", 2, "unshallow"),
+        ("check s --git typo", 1, "typo"), ("check typo --git HEAD", 1, "typo"),
         ("check s --against git:HEAD:typo", 1, "typo"), ("check s --against s/a.proto", 2, "folder"), ("check s", 2, "--against"),
         ("check shallow/s --against s", 0, "s/b.avsc is removed"), ("check s/b.avsc --against s/a.proto", 3, "SCHEMA_TYPE_CHANGED"),
         ("check a,b%.avsc --git HEAD --format github", 3, "::error file=a%2Cb%25.avsc,line=1,title=INVALID_SCHEMA::"),
@@ -147,9 +154,9 @@ def lints():
         ("proto", ["enum E { A = 0; B = 1; }", "enum E { A = 0; }"], ["number-not-reserved M.E.B"]),
         ("proto", ["int32 a = 1;", "reserved 1; int32 a = 2;"], ["name-reused M.a"]),
         ("proto", ['reserved 1; reserved "a";', "int32 a = 1;"], ["number-reused M.a", "name-reused M.a"]),
-        ("avsc", [record(a="int"), record(), record(a="string")], ["name-reused R.a", "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0"]),
+        ("avsc", [record(a="int"), record(), record(a="string")], ["name-reused R.a", NO_DEFAULT]),
         ("avsc", [record(a="int"), record(a="long")], []),
-        ("avsc", [record(a="int"), record(b="int")], ["rename-without-alias R.b", "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0"]),
+        ("avsc", [record(a="int"), record(b="int")], ["rename-without-alias R.b", NO_DEFAULT]),
         ("avsc", [record(a="int"), record(b=("int", {"aliases": ["a"]}))], []),
         ("avsc", [record(a=record("A")), record("S", a=record("B"))], ["rename-without-alias S", "rename-without-alias B"]),
         ("avsc", [record(), {**record("S"), "aliases": ["R"]}], []),
@@ -157,7 +164,8 @@ def lints():
         *earlier, new = versions(extension, map(message, contents) if extension == "proto" else contents)
         found = answer("lint", new, "--allow=no-default", "--against", *earlier)[0]["findings"]
         checks.equal(["%(kind)s %(path)s" % one for one in found], expected, "lint: %s" % expected)
-    found = answer("lint", put("a.avsc", record(a="int", b=("null", {"default": None}))), "--against", put("empty.avsc", record()), "--level=none")[0]["findings"]
+    found = answer("lint", put("a.avsc", record(a="int", b=("null", {"default": None}))), "--level=forward",
+                   "--against", put("first.avsc", record()))[0]["findings"]
     checks.equal([(one["kind"], one["path"]) for one in found], [("no-default", "R.a")], "null is a default")
 
 
