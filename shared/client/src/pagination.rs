@@ -1,6 +1,6 @@
 //! Reads a registry's paginated lists, page after page.
 
-use crate::{Call, Failure, PageReader, RegistryClient, Transport, next_query};
+use crate::{Call, ErrorKind, Failure, PageReader, RegistryClient, Transport, next_query};
 use http::Method;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -56,7 +56,7 @@ impl RegistryClient {
                 return Ok(items);
             }
             let Value::Array(page) = self.read(&call, &response)? else {
-                return Err("the response is not a list; check the URL".into());
+                return Err(ErrorKind::Unreadable.because("the response is not a list; check the URL"));
             };
             let known = items.len();
             items.extend(page.into_iter().filter(|item| seen.insert(item.to_string())));

@@ -97,7 +97,8 @@ impl EditSummary {
             }
             EditKind::Edit(Edit::Renumber(..)) if group.len() > 1 => {
                 self.instructions.push(format!("give {names} new numbers and reserve the old ones"));
-                self.effects.push(format!("{names} are then empty in old messages, and need new names to pass `lint`"));
+                self.effects
+                    .push(format!("{names} are then empty in old messages, and need new names to pass `check`"));
             }
             _ => {
                 self.instructions.push(PlannedEdit { name: names, ..group[0].clone() }.instruction(schema_type));
@@ -135,7 +136,7 @@ impl PlannedEdit {
             }
             (Some(edit @ Edit::Renumber(..)), AllowedEdits::Costly) => (
                 EditKind::Edit(edit.clone()),
-                Some(format!("{name} is then empty in old messages, and needs a new name to pass `lint`")),
+                Some(format!("{name} is then empty in old messages, and needs a new name to pass `check`")),
             ),
             (None, AllowedEdits::Costly) if cause.is_type_change() => (EditKind::Widen, Some(describe_widening(name))),
             _ => return None,

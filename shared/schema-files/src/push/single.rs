@@ -158,7 +158,8 @@ impl Submission<'_> {
     /// Returns the body of a request that registers this schema, for a command that does not register imports itself.
     /// Fails if the registry lacks an imported file.
     pub async fn request(&mut self) -> Result<Value, Failure> {
-        self.check_converted()?;
+        // An invalid schema is a finding here, as it is for `register`.
+        self.check_converted().map_err(|why| ErrorKind::Conflict.because(why.message))?;
         let plan = self.imports.plan().await?.steps;
         self.body().ok_or_else(|| {
             let name = |step: &Step| match step.action {

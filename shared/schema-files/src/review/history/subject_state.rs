@@ -10,7 +10,7 @@ use crate::project::config::settings::Settings;
 use futures_util::{StreamExt, stream};
 use registrar_api::{Schema, SchemaString};
 use registrar_client::view::{Rules, ScopeConfig};
-use registrar_client::{Failure, RegistryClient, Whole, calls};
+use registrar_client::{ErrorKind, Failure, RegistryClient, Whole, calls};
 use registrar_explain::judge::Problem;
 use registrar_formats::review::Likeness;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
@@ -128,7 +128,7 @@ impl SubjectState {
         }
         let mut versions = StoredVersions::default();
         match Box::pin(self.read_versions(client, level, &mut versions)).await {
-            Err(why) if is_denied_or_missing(&why) => {
+            Err(why) if is_denied_or_missing(&why) || why.kind == ErrorKind::Unreadable => {
                 let label = versions.left_out.take().map_or_else(|| self.label("latest"), |(label, _)| label);
                 versions.left_out = Some((label, why.message));
             }
