@@ -29,7 +29,7 @@ def tables_only_in_prose(page):
 
 
 def changes_without_lint(page):
-    """Changes that the page shows as harmless, but never gives to `lint`, as the reader's CI will."""
+    """Changes that the page shows as harmless, but never gives to `lint`, as the reader's CI may."""
     steps = steps_of(page)
     commands = "\n".join(map(command_of, steps))
     for step in steps:

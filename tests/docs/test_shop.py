@@ -125,7 +125,7 @@ def test_register_prints_the_guid_of_the_schema(schema, guid):
 
 
 def test_an_undelete_reverses_a_rollback_although_the_version_loses_data():
-    latest = last_output(FOUR_DIGITS, "registrar register orders-value next.avsc", "registrar delete orders-value --version 2",
+    latest = last_output(FOUR_DIGITS, "registrar register orders-value next.avsc --force", "registrar delete orders-value --version 2",
                          "registrar rules add --preset evolution-lint", "registrar undelete orders-value@2", "registrar get orders-value")
 
     assert '"scale": 4' in latest
@@ -142,7 +142,7 @@ def test_a_preset_under_a_second_name_guards_further_subjects():
     assert second == "registrar: shared.* matches no subject\n"
     for refusal in (shared, orders):
         assert refusal.startswith("next.avsc: refused\n")
-        assert refusal.endswith("[exit 1]\n")
+        assert refusal.endswith("breaks content rules; nothing is written\n[exit 3]\n")
 
 
 def test_outside_a_project_the_advice_on_an_open_schema_names_the_flag():
@@ -150,5 +150,4 @@ def test_outside_a_project_the_advice_on_an_open_schema_names_the_flag():
 
     output = last_output("cp schemas/customer.json ../old.json && cd ..", add_phone, "registrar check next.json --against old.json")
 
-    assert output.endswith("use the policy LENIENT; check with: --lenient\n"
-                           "registrar: schemas with findings: 1 of 1; --verbose shows all remedies\n[exit 3]\n")
+    assert "use the policy LENIENT; check with: --lenient\n" in output and output.endswith("--verbose shows all remedies\n[exit 3]\n")

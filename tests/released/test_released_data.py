@@ -13,7 +13,8 @@ LATEST = max((release for release in RELEASES if "." in release), key=lambda ver
 ONE_OF_EACH_LAYOUT = {"7d27e7c", "f71c3dc", "0.3.0", LATEST}
 # The last use of a key and the time of the counts change by reading. An import gives new times, and new guids to associations.
 VARIES = {"lastUsed", "asOf"}
-VARIES_AFTER_IMPORT = VARIES | {"ts", "since", "createTs", "updateTs"}
+# An import of a file also leaves a gap above its highest id.
+VARIES_AFTER_IMPORT = VARIES | {"maxId", "ts", "since", "createTs", "updateTs"}
 # Wrong responses of a release, with the right ones. Each has its line in the changelog.
 CORRECTIONS = {
     "GET /contexts/.staging/schemas/ids/1?subject=orders": {"status": 200, "body": {"schema": '"long"'}},
@@ -58,7 +59,9 @@ def open_data(serve, tmp_path):
     key_file = tmp_path / "keys"
     key_file.write_text(contents.METADATA_KEY)
     key_file.chmod(0o600)
-    return lambda *place, **env: serve("--key-file", key_file, *place, env=contents.SETTINGS | env)
+    # The releases have answered with this default, under which the recorded key learns the highest id.
+    settings = contents.SETTINGS | {"REGISTRAR_IDS_BY": "context"}
+    return lambda *place, **env: serve("--key-file", key_file, *place, env=settings | env)
 
 
 def unpacked(release, name, tmp_path):
@@ -120,7 +123,7 @@ def test_complete_backup(release, open_data, registrar, tmp_path):
     # A backup lacks the first four, and the target has a key of its own.
     others = ("/x/audit", "/x/changes", "/x/webhooks", "/exporters", "/x/keys")
     record["exchanges"] = [one for one in record["exchanges"] if not one["request"][1].startswith(others)]
-    assert_answers_as_recorded(url, record)
+    assert_answers_as_recorded(url, record, VARIES | {"maxId"})
 
 
 def test_drafts_of_0_3_are_listed_or_said_to_be_missing(open_data, registrar, dynamodb, tmp_path):

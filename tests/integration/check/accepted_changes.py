@@ -9,7 +9,7 @@ no generated record contradicts that. The remaining changes are unproven and do 
 
 The columns `check` to `REST` count warnings or findings about the last step, and `preset` counts refusals by evolution-lint. `misled`
 counts harmful changes for which `check` recommends an order of upgrades that meets the harm. The exit status is 0 if `shortfalls`
-finds nothing.
+finds nothing, such as a harmful change that `check` neither refuses nor calls undecided.
 """
 import argparse
 import collections
@@ -673,7 +673,9 @@ class Channels:
 
     def __init__(self, home: Path, cleanup: contextlib.ExitStack) -> None:
         self.program = os.path.abspath(binary())
-        self.url = cleanup.enter_context(Serve("--in-memory", "--listen", "127.0.0.1:0", env=MADE_UP_AWS)).url
+        # By default, the server itself refuses some of the changes that the commands are to be tested with.
+        variables = MADE_UP_AWS | {"REGISTRAR_EXACT_CONFLUENT": "true"}
+        self.url = cleanup.enter_context(Serve("--in-memory", "--listen", "127.0.0.1:0", env=variables)).url
         self.environment = MADE_UP_AWS | {"PATH": os.environ["PATH"], "HOME": str(home), "SCHEMA_REGISTRY_URL": self.url}
         self.run(home, "rules", "add", "--preset", "evolution-lint", "--subject", "preset-*")
 
@@ -727,16 +729,18 @@ class Channels:
         if (warnings := self.post(change, "rest")) is None:
             return None
         check = self.report("check", paths, "--level", change.level)
-        if check["verdict"] != "compatible":
+        if check["verdict"] not in ("compatible", "refused"):
             sys.exit(f"the server accepts {change.folder}, but check says {check}")
         before, after = ({(f["kind"], f["path"]) for f in self.report("lint", part, "--level", change.level)["findings"]}
                          for part in (paths[-2:-1], paths))
+        found = check["findings"] + check.get("warnings", [])
         # Under FORWARD, a warning about old records is no false alarm, because they stay in the topic.
-        has_warning = any(is_harmful or change.level == "BACKWARD" or w.get("direction") != "backward" for w in check.get("warnings", []))
-        if check.get("warnings") and not has_warning:
+        has_warning = any(is_harmful or change.level == "BACKWARD" or w.get("direction") != "backward" for w in found)
+        if found and not has_warning:
             return {}
         return {"check": has_warning, "lint": bool(after - before), "push": self.warns(change, paths, "push"),
                 "register": self.warns(change, paths, "register", "main", paths[0].name), "REST": bool(warnings),
+                "passed": not check["findings"] and all(one["kind"] != "UNDECIDED" for one in found),
                 "preset": self.post(change, "preset") is None,
                 "misled": check.get("upgrade") in ("any", "consumers-first" if change.level == "BACKWARD" else "producers-first")}
 
@@ -768,12 +772,14 @@ def print_table(counts: dict[tuple[str, str], collections.Counter[str]]) -> None
 
 
 def shortfalls(counts: dict[tuple[str, str], collections.Counter[str]]) -> Iterator[str]:
-    """Writers compare with the latest version only. `lint` has further rules, which also object to some harmless changes."""
+    """The server compares with the latest version only. `lint` has further rules, which also object to some harmless changes."""
     for (schema_type, name), count in counts.items():
-        channels = ["check", "lint", "preset"] if name.startswith("3 versions") else CHANNELS
+        channels = [channel for channel in CHANNELS if channel != "REST"] if name.startswith("3 versions") else CHANNELS
         yield from (f"{channel} misses {schema_type} {name}" for channel in channels if count[channel] < count["harmful"])
         alarms = [channel for channel in CHANNELS if channel != "lint" and count[f"false {channel}"]]
         yield from (f"{channel} flags the harmless {schema_type} {name}" for channel in alarms)
+        if count["passed"]:
+            yield f"check passes the harmful {schema_type} {name}"
         if count["misled"]:
             yield f"check recommends an unsafe order for {schema_type} {name}"
 

@@ -192,7 +192,7 @@ def test_a_widening_that_is_refused_is_called_harmless_and_gets_no_advice_on_los
 
 def test_each_property_that_a_closed_object_loses_is_called_removed(registrar, tmp_path):
     [report] = edited(registrar, tmp_path, "LENIENT", closed(a=TEXT, b=TEXT, c=TEXT, d=TEXT), closed(c=TEXT)).reports("check")
-    assert [warning["cause"].split(",")[0] for warning in report["warnings"]] == [f"The property {name} is removed" for name in "abd"]
+    assert [finding["cause"].split(",")[0] for finding in report["findings"]] == [f"The property {name} is removed" for name in "abd"]
 
 
 @pytest.mark.parametrize("place", SURROUNDINGS)

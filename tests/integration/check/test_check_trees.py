@@ -25,7 +25,7 @@ CHANGES = {
     "the level of a manifest": ({"s/o/v1.avsc": OLD, "s/o/subject.json": {"settings": {"config": {"compatibilityLevel": "none"}}}},
                                 {"s/o/v2.avsc": NEW}, 0, "(NONE)"),
     "an old break": ({"s/o/v1.avsc": OLD, "s/o/v2.avsc": NEW}, {"s/o/v3.avsc": record("shop.Order")}, 0, "v3.avsc: compatible"),
-    "the references of a manifest": (EXPORT, {}, 0, "bills/v1.proto: compatible"),
+    "the references of a manifest": (EXPORT, {}, 0, "bills/v1.proto: unchanged"),
     "a move": ({"s/a.avsc": OLD}, {"s/a.avsc": None, "s/x/b.avsc": NEW}, 3, "against git:main:s/a.avsc"),
     "a move from outside": ({"t/a.avsc": OLD}, {"t/a.avsc": None, "s/b.avsc": NEW}, 3, "against git:main:t/a.avsc"),
     "a moved message": ({"s/a.proto": MONEY}, {"s/a.proto": None, "s/b.proto": MONEY.replace("int64", "bytes")}, 3, "b.proto:4:"),
@@ -59,7 +59,7 @@ CHANGES = {
     "a change in a hidden folder": ({"s/a.avsc": OLD, "s/.x/b.json": closed()}, {"s/.x/b.json": closed(a={})}, 3, "s/.x/b.json: not checked"),
     "hidden and other settings": ({"s/a.avsc": OLD, "s/.vscode/launch.json": "{}", "s/.github/a.yml": "on: push"},
                                   {"s/.vscode/launch.json": '{"type": "node", /* a */}', "s/.github/a.yml": "on: {inputs: {a: {type: string}}}",
-                                   "s/renovate.json5": "{extends: ['a']}"}, 0, "a.avsc: compatible"),
+                                   "s/renovate.json5": "{extends: ['a']}"}, 0, "a.avsc: unchanged"),
     "a second file for a name": ({"s/b.avsc": OLD}, {"s/a.avsc": NEW}, 3, "s/a.avsc and s/b.avsc both have the subject shop.Order"),
     "a second file for a topic": ({"s/a.avsc": OLD, "registrar.toml": BY_TOPIC}, {"s/b.avsc": OLD}, 3, "both have the subject orders-value"),
     "two old files for a name": ({"s/a.avsc": OLD, "s/b.avsc": OLD}, {"s/b.avsc": record("shop.Order")}, 0, "push would refuse s/b.avsc"),
@@ -73,8 +73,8 @@ CHANGES = {
                                 {"s/a.json": None, "s/b.json": closed(d={}, e={}) | {"title": "T"}}, 3, "against git:main:s/a.json"),
     "an unrelated file": ({"s/a.json": closed(a={"type": "string"})}, {"s/a.json": None, "s/b.json": closed(b={"type": "string"})}, 0, "b.json: new"),
     "an import that git ignores": ({"s/b.proto": BILL, "deps/acme/money.proto": MONEY, ".gitignore": "deps",
-                                    "registrar.toml": 'include = ["deps"]'}, {}, 0, "b.proto: compatible"),
-    "an escape in a $ref": ({"s/a.json": closed(a={"$ref": "my%20b.json"}), "s/my b.json": {"type": "string"}}, {}, 0, "a.json: compatible"),
+                                    "registrar.toml": 'include = ["deps"]'}, {}, 0, "b.proto: unchanged"),
+    "an escape in a $ref": ({"s/a.json": closed(a={"$ref": "my%20b.json"}), "s/my b.json": {"type": "string"}}, {}, 0, "a.json: unchanged"),
 }
 
 
@@ -214,7 +214,7 @@ def test_the_hooks_and_the_workflow_of_the_guide_stop_a_bad_change(online, tmp_p
     hooks = [hook["entry"] for hook in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())]
     blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/guides/ci.md").read_text(), re.S)
     steps = [step["run"] for step in yaml.safe_load(blocks[0])["jobs"]["schemas"]["steps"] if step.get("run", "").startswith("registrar")]
-    assert (len(hooks), len(steps)) == (2, 4)
+    assert (len(hooks), len(steps)) == (2, 3)
     commit(tmp_path, {**SHOP, "registrar.toml": "[environments.production]"})
     git(tmp_path, "branch", "origin/main")
     for change, status in (({}, 0), ({"avro/Bill.avsc": "{"}, 3)):

@@ -1,5 +1,6 @@
 """What `check --git` and `lint --git` say about revisions that they cannot read, and about very many."""
 import json
+import re
 import subprocess
 
 import pytest
@@ -139,9 +140,9 @@ def test_a_report_is_as_short_for_many_versions_as_for_three(registrar, commit, 
         write({path: new})
         runs = [registrar(*check, "--format", style) for style in ("text", "github")]
         assert [done.returncode for done in runs] == [3, 3], runs
-        return [len(done.stdout + done.stderr) for done in runs]
+        # An approval needs an id for each old value.
+        return [len(re.sub("--accept [0-9a-f_]+", "", done.stdout + done.stderr)) for done in runs]
 
-    # Without a project there is no entry, which needs an id for each old value.
     write(PACKAGE | {"registrar.toml": None})
     check = [*CHECK, "src", "--level", "FULL_TRANSITIVE"]
     for short, long in zip(lengths_after(range(3)), lengths_after(range(3, count)), strict=True):

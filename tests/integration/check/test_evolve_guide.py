@@ -50,6 +50,6 @@ def test_the_guide_names_the_strictest_level_that_accepts_a_change(change, regis
         old.write_text(before)
         new.write_text(after)
         checks = [registrar("check", new, "--against", old, "--level", level, *flags) for level in ("backward", "forward")]
-        assert all("compatible (" in check.stdout for check in checks), checks
-        levels.append(LEVEL_BY_STATUSES[tuple(check.returncode for check in checks)])
+        assert all(re.search(r"(compatible|refused) \(", check.stdout) for check in checks), checks
+        levels.append(LEVEL_BY_STATUSES[tuple(3 * (": incompatible" in check.stdout) for check in checks)])
     assert " | ".join(levels) == ROWS[change]

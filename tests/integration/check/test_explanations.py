@@ -90,10 +90,10 @@ DECIMAL = {"type": "bytes", "logicalType": "decimal", "precision": 9}
     (field("a", ["null", "boolean"], default=None), field("b", ["null", "boolean"], default=None), {"a": True}, {"b": None}),
     (field("a", "long"), field("a", ["null", "double"]), {"a": 2**53 + 1}, {"a": 2**53}),
 ])
-def test_a_loss_of_values_is_a_warning(registrar, tmp_path, old, new, written, read):
-    [warning] = compared(registrar, tmp_path, "avsc", record(old), record(new))["warnings"]
-    assert (warning["example"]["message"], warning["example"]["readAs"]) == (written, read)
-    assert "::warning file=new.avsc" in said(registrar("check", "new.avsc", "--against", "old.avsc", "--format=github", "--quiet"))
+def test_a_loss_of_values_is_refused(registrar, tmp_path, old, new, written, read):
+    [finding] = compared(registrar, tmp_path, "avsc", record(old), record(new))["findings"]
+    assert (finding["example"]["message"], finding["example"]["readAs"]) == (written, read)
+    assert "::error file=new.avsc" in said(registrar("check", "new.avsc", "--against", "old.avsc", "--format=github", "--quiet"), 3)
 
 
 def test_each_column_of_an_envelope_is_one_finding(registrar, tmp_path):
@@ -191,9 +191,10 @@ def test_the_command_of_a_step_lets_the_change_pass(online, tmp_path, step):
 def test_every_command_and_the_web_ui_give_the_same_explanation(online, tmp_path):
     write(tmp_path, {"old.avsc": record(), "new.avsc": record(field("city", "string"))})
     said(online("register", "shop.Row", "old.avsc"))
-    said(online("drafts", "create", "shop.Row", "new.avsc"))
+    Registry(online.url).do("POST", "/subjects/shop.Row/drafts", {"schema": (tmp_path / "new.avsc").read_text()})
+    Registry(online.url).refuse("shop.Row", tmp_path / "new.avsc")
     commands = ["check new.avsc --subject shop.Row", "push new.avsc", "register shop.Row new.avsc", "validate shop.Row new.avsc",
-                "drafts get shop.Row 1", "drafts approve shop.Row 1", "why shop.Row"]
+                "drafts create shop.Row new.avsc", "drafts get shop.Row 1", "drafts approve shop.Row 1", "why shop.Row"]
     texts = [done.stdout + done.stderr for done in (online(*command.split()) for command in commands)]
     for text in texts + [Registry(online.url).page(f"{page}?subject=shop.Row&draft=1") for page in ("draft", "refusals")]:
         assert all(part in text for part in ("shop.Row.city is new", "The old version writes {}", "nullable with the default null")), text

@@ -58,7 +58,7 @@ def test_the_history_of_a_renamed_json_schema_counts(registrar, tmp_path):
     assert "#/properties/c" in said(registrar("check", "--git", "main", "--level", "BACKWARD_TRANSITIVE"), 3)
 
 
-@pytest.mark.parametrize("history, repair, status, text", [([], OLD, 0, "new"), ([OLD], OLD, 0, "compatible"), ([OLD], NEW, 3, "incompatible")])
+@pytest.mark.parametrize("history, repair, status, text", [([], OLD, 0, "new"), ([OLD], OLD, 0, "unchanged"), ([OLD], NEW, 3, "incompatible")])
 def test_a_repaired_file_is_compared_with_its_last_valid_version(registrar, tmp_path, history, repair, status, text):
     for version in [*history, "{", "{{"]:
         commit(tmp_path, {"a.avsc": version})
@@ -191,8 +191,8 @@ def test_a_rule_includes_a_file_without_an_extension(registrar, tmp_path):
 def test_lint_reports_only_what_is_new_and_not_exempt(registrar, tmp_path):
     commit(tmp_path, {"a.avsc": record("A", a="int")})
     write(tmp_path, {"a.avsc": record("A", a="int", b="int")})
-    text = said(registrar("lint", "--git", "main"), 3)
+    text = said(registrar("lint", "--git", "main", "--level=forward"), 3)
     assert "A.b" in text and "A.a" not in text
     for exemption in ('lint.allow = ["no-default"]', 'lint.ignore = ["A.b"]'):
         write(tmp_path, {TOML: exemption})
-        said(registrar("lint", "--git", "main"))
+        said(registrar("lint", "--git", "main", "--level=forward"))

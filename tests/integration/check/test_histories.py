@@ -76,21 +76,19 @@ def test_all_callers_name_the_same_losses_and_pass_an_unused_field(online, tmp_p
                 continue
             messages = [violation["message"] for violation in verdict["violations"] if violation["rule"] == "losses"]
             expected = {message.split(" (data-loss")[0] for message in messages if "(data-loss" in message}
-            direct = {sentence for sentence in expected if "before the latest" not in sentence}
             seen |= expected
 
             (tmp_path / file).write_text(new.text(20))
-            assert ask("check", file, "--subject", subject) == expected, seed
             assert ask("lint", file, "--against", *(f"{subject}@{number}" for number in left)) == expected, seed
-            # Only this caller also reads the withdrawn versions.
-            linted = ask("lint", file, "--subject", subject)
-            assert linted >= expected if withdrawn else linted == expected, seed
+            # These callers also read the withdrawn versions.
+            checked, linted = (ask(command, file, "--subject", subject) for command in ("check", "lint"))
+            assert all(found >= expected if withdrawn else found == expected for found in (checked, linted)), seed
 
             [step] = json.loads(online("push", "--dry-run", "--json").stdout)["plan"]
-            assert losses_in(step.get("warnings", [])) == direct, seed
+            assert losses_in(step["findings"] + step.get("warnings", [])) == checked, seed
             draft = registry.do("POST", f"/subjects/{subject}/drafts", request(new, 20))["draft"]
             page = html.unescape(registry.page(f"draft?subject={subject}&draft={draft}"))
-            assert all(sentence in page.partition("Values that are lost")[2] for sentence in direct), seed
+            assert all(sentence in page.partition("Values that are lost")[2] for sentence in expected), seed
     assert seen
 
 

@@ -51,13 +51,14 @@ def test_only_a_caller_who_may_force_gets_a_loss_past_the_preset_and_leaves_a_tr
     run("rules", "add", "--preset", "evolution-lint")
     run("register", "tolls", "int64.proto")
     refused = run("register", "tolls", "int32.proto")
-    assert refused.returncode != 0 and "register --force" in refused.stderr and "]" not in refused.stderr
+    assert refused.returncode != 0 and "--accept" in refused.stderr and "]" not in refused.stderr
     assert run("register", "tolls", "int32.proto", "--force", role="developer").returncode != 0
 
-    write(tmp_path, {"trip.proto": 'syntax = "proto3"; import "int64.proto"; message Trip { Toll toll = 1; }'})
-    assert run("register", "trips", "trip.proto", "--force", role="developer").returncode != 0
+    importer = 'syntax = "proto3"; import "lane.proto"; message Toll { int32 fee = 1; Lane lane = 2; }'
+    write(tmp_path, {"lane.proto": 'syntax = "proto3"; message Lane {}', "importer.proto": importer})
+    assert run("register", "tolls", "importer.proto", "--force", role="developer").returncode != 0
     assert run("subjects").stdout == "tolls\n", "no import is left behind"
-    assert run("register", "trips", "trip.proto", "--force").returncode == 0
+    assert run("register", "trips", "importer.proto", "--force", role="developer").returncode == 0, "a harmless version is not forced"
 
     assert run("register", "tolls", "int32.proto", "--force").returncode == 0
     assert run("audit", "--subject", "tolls", "--json").stdout.count("forced past the content rule evolution-lint") == 1
@@ -69,14 +70,14 @@ def test_only_a_caller_who_may_force_gets_a_loss_past_the_preset_and_leaves_a_tr
 
 
 def test_a_push_that_may_not_check_the_rules_of_a_subject_writes_nothing(online, stub, tmp_path):
-    rule = 'rules.domainRules = [{name = "a", kind = "CONDITION", mode = "WRITE", type = "CEL", expr = "true"}]'
+    rule = 'rules.domainRules = [{name = "a", kind = "TRANSFORM", mode = "WRITEREAD", type = "ENCRYPT", tags = ["PII"]}]'
     write(tmp_path, {"a.proto": proto("int64 a = 1;")["schema"], "registrar.toml": rule})
     assert online("push").returncode == 0
 
     denied = Response({"error_code": 40301, "message": "No"}, 403)
     guarded = stub(lambda request: denied if request.path.startswith("/config") else forward(online.url, request))
     write(tmp_path, {"a.proto": proto("int64 a = 1; int64 b = 2;")["schema"]})
-    assert online("push", "--url", guarded.url).returncode == 5
+    assert online("push", "--url", guarded.url).returncode == 3
     assert online("versions", "a.proto").stdout == "1\n"
 
 

@@ -1,4 +1,4 @@
-"""Every way of writing tells of a compatible version that loses data, and the preset evolution-lint refuses it."""
+"""The server warns of a compatible version that loses data. The commands and the preset evolution-lint refuse it."""
 import json
 import re
 
@@ -11,9 +11,10 @@ from support.registry import Registry
 RULES = "/config/validation/rules"
 
 
-def toll(scale, *more, **members):
-    fee = {"type": "bytes", "logicalType": "decimal", "precision": 10 + (scale or 0), "scale": scale}
-    types = ({"fee": fee} if scale else {}) | dict.fromkeys(more, "int")
+def toll(cut, *more, **members):
+    """A larger `cut` makes the precision of the fee smaller, and `None` leaves the fee out."""
+    fee = {"type": "bytes", "logicalType": "decimal", "precision": 14 - (cut or 0), "scale": 2}
+    types = ({"fee": fee} if cut else {}) | dict.fromkeys(more, "int")
     fields = [{"name": name, "type": ["null", kind], "default": None} for name, kind in types.items()]
     return {"schema": json.dumps({"type": "record", "name": "Toll", "fields": fields}), **members}
 
@@ -73,14 +74,17 @@ def test_the_warning_costs_no_table_call(serve, language):
 
 
 @pytest.mark.parametrize("registered", [0, 2])
-def test_apply_warns_of_the_version_that_makes_a_loss(online, tmp_path, registered):
+def test_apply_refuses_the_version_that_makes_a_loss(online, tmp_path, registered):
     (tmp_path / "all/tolls").mkdir(parents=True)
     for number, body in enumerate(HISTORIES["avro"], 1):
         (tmp_path / f"all/tolls/v{number}.avsc").write_text(body["schema"])
         if number == registered:
             assert "warning" not in online("apply", "all").stderr
-    for flags, expected in ((["--dry-run"], ["v3"]), ([], ["v3"]), ([], [])):
-        done = online("apply", "all", *flags)
+    for flags in ["--dry-run"], []:
+        refused = online("apply", "all", *flags)
+        assert (refused.returncode, re.findall(r"tolls: refused: (v\d)", refused.stdout)) == (3, ["v3"]), refused
+    for expected in ["v3"], []:
+        done = online("apply", "all", "--accept", re.search(r"--accept (\w+)", refused.stderr)[1])
         assert (done.returncode, re.findall(r"tolls (v\d): warning", done.stderr)) == (0, expected), done
 
 
@@ -145,7 +149,7 @@ def test_the_preset_refuses_a_field_that_returns_with_another_meaning(serve, his
 
 def test_the_preset_compares_neither_a_disabled_version_nor_another_group(serve):
     wire = Http(serve().url)
-    for body in (toll(2), toll(4)):
+    for body in (toll(2), toll(1)):
         wire.post("/subjects/tolls/versions", body)
     wire.post(RULES, {"preset": "evolution-lint"})
     assert wire.post("/subjects/tolls/versions", toll(2, "a")).status == 422
@@ -158,7 +162,7 @@ def test_the_preset_compares_neither_a_disabled_version_nor_another_group(serve)
 def test_a_rule_with_the_default_checks_does_not_gain_the_new_one(serve):
     wire = Http(serve().url)
     assert wire.post(RULES, {"name": "lint", "rule_type": "Lint", "config": {}}).status == 200
-    assert [wire.post("/subjects/tolls/versions", toll(scale)).status for scale in (2, 4)] == [200, 200]
+    assert [wire.post("/subjects/tolls/versions", toll(cut)).status for cut in (2, 4)] == [200, 200]
 
 
 def test_no_budget_lets_a_loss_pass_the_preset(serve):
@@ -177,7 +181,8 @@ def test_no_budget_lets_a_loss_pass_the_preset(serve):
     ["validate tolls toll.avsc", "register tolls toll.avsc"],
     ["drafts create tolls toll.avsc", "drafts get tolls {}", "drafts approve tolls {}"],
 ])
-def test_each_command_warns_once_and_succeeds(online, tmp_path, commands):
+def test_each_command_warns_once_and_succeeds_at_the_level_none(online, tmp_path, commands):
+    Registry(online.url).do("PUT", "/config", {"compatibility": "NONE"})
     for number, body in enumerate(HISTORIES["avro"], 1):
         (tmp_path / "toll.avsc").write_text(body["schema"])
         for command in commands:
@@ -190,10 +195,10 @@ def test_the_web_ui_promises_nothing_that_a_loss_contradicts(online):
     registry = Registry(online.url)
     registry.do("PUT", "/config", {"compatibility": "FULL"})
     for number, body in enumerate(HISTORIES["avro"][:3], 1):
-        registry.do("POST", "/subjects/tolls/drafts", body)
+        registry.do("POST", "/subjects/tolls/drafts", {"schema": body["schema"].replace('10, "scale": 2', '12, "scale": 4')})
         for page in ("drafts", f"draft?subject=tolls&draft={number}"):
-            assert ("lose or misread" in registry.page(page)) == (number == 3)
-        registry.do("POST", f"/subjects/tolls/drafts/{number}/approve")
+            assert ("notice good" in registry.page(page)) == (number != 3)
+        registry.do("POST", f"/subjects/tolls/drafts/{number}/approve?force=true")
     harmless, harmful = (registry.page(f"difference?subject=tolls&new={new}") for new in (2, 3))
     assert "Each reads the data of the other" in harmless and "in any order" in harmless
     assert "No order of upgrades is safe" in harmful and "Values that are lost" in harmful

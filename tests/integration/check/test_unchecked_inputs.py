@@ -100,7 +100,7 @@ def test_the_advice_for_a_removed_field_with_an_unreadable_default_leads_on(onli
 def test_forcing_is_not_advised_beside_a_rule_that_cannot_be_forced(online, tmp_path):
     project = Project(online, tmp_path, {"a.avsc": record("Fare", price=decimal(2))})
     project.write({"a.avsc": record("Fare", price=decimal(3)) | {"doc": "token-77"}})
-    assert "If all of this is intended" in project.refusal("validate", "Fare", "a.avsc").stdout
+    assert "If this is intended" in project.refusal("validate", "Fare", "a.avsc").stdout
     project.must("rules", "add", "no-secrets", "--type", "Regex", "--config", '{"pattern": "token-[0-9]+"}')
     assert "intended" not in project.refusal("validate", "Fare", "a.avsc").stdout
 

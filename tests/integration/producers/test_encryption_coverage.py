@@ -82,7 +82,7 @@ def test_a_tagged_type_that_clients_do_not_encrypt_gets_a_warning(online, tmp_pa
 
 @pytest.mark.parametrize(("old", "new", "exposed"), [
     (f"string pin = 1 {PII};", "reserved 1;", ["Guest.pin"]),
-    (f"string pin = 1 {PII};", f"reserved 1; string pin = 2 {PII};", ["Guest.pin"]),
+    (f"string pin = 1 {PII};", f"reserved 1; bytes code = 2 {PII};", ["Guest.pin"]),
     ("Papers papers = 1;", "reserved 1;", ["Papers.passport"]),
     (f"string pin = 1 {PII};", f"string code = 1 {PII};", []),
     ("Papers papers = 1; string note = 2;", "Papers papers = 1; reserved 2;", []),

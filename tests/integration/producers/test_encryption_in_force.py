@@ -315,7 +315,7 @@ def test_apply_reports_a_rule_of_a_version_that_the_configuration_overrides(onli
         Registry(online.url).do("DELETE", f"/subjects/guests-value{query}")
 
     configure(online, "overrideRuleSet", DISABLED)
-    assert "warning: the rule protect of the new version leaves Guest.passport in guests-value as plain text" in said(online("apply", "all"))
+    assert "warning: the rule protect of the new version leaves Guest.passport in all/guests-value/v1.avsc as plain text" in said(online("apply", "all"))
     assert encrypted(online) == set()
 
 

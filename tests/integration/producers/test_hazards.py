@@ -102,17 +102,18 @@ def test_metadata_that_is_shared_with_other_schemas_is_no_mistake(online, tmp_pa
     assert done.returncode == 0 and "warning" not in said(done), done
 
 
-def test_every_other_way_of_writing_warns_when_inherited_encryption_ends(online, tmp_path):
+def test_every_other_way_of_writing_refuses_to_end_an_inherited_encryption(online, tmp_path):
     old = Guest("AVRO", "path", is_list=False)
     registry = Registry(online.url)
     registry.do("POST", "/subjects/guests-value/versions", old.body())
     (tmp_path / "guest.avsc").write_text(dataclasses.replace(old, field="document").text())
-    for command in (["validate"], ["drafts", "create"]):
-        assert "plain text" in said(online(*command, "guests-value", "guest.avsc")), command
+    for command in (["validate"], ["drafts", "create"], ["register", "--force"]):
+        done = online(*command, "guests-value", "guest.avsc")
+        assert done.returncode == 3 and "hotel.Papers.document was encrypted" in done.stdout + done.stderr, done
+    registry.do("POST", "/subjects/guests-value/drafts", {"schema": (tmp_path / "guest.avsc").read_text()})
     assert "plain text" in said(online("drafts", "get", "guests-value", 1))
     assert "plain text" in registry.page("draft?subject=guests-value&draft=1")
-    done = online("register", "guests-value", "guest.avsc")
-    assert done.returncode == 0 and "hotel.Papers.document was encrypted" in done.stderr, done
+    assert registry.get("/subjects/guests-value/versions") == [1]
 
 
 NOTE = record("Note", pin="string")
@@ -152,13 +153,13 @@ def test_a_namesake_that_takes_an_encrypted_value_gets_a_warning(online, tmp_pat
 
 
 @pytest.mark.parametrize("command", ["apply all --dry-run", "apply all", "tag cards --remove Card.pin=PII"])
-def test_apply_and_tag_warn_when_encryption_ends(online, tmp_path, command):
+def test_apply_and_tag_refuse_to_end_an_encryption(online, tmp_path, command):
     Registry(online.url).do("POST", "/subjects/cards/versions", contract(CARD))
     assert "encrypt" not in said(online("tag", "cards", "--add", "Card.pin=SHORT"))
     (tmp_path / "all/cards").mkdir(parents=True)
     (tmp_path / "all/cards/v1.avsc").write_text(json.dumps(record("Card", pin="string")))
     done = online(*command.split())
-    assert done.returncode == 0 and "Card.pin was encrypted" in done.stderr, done
+    assert done.returncode == 3 and "Card.pin was encrypted" in done.stderr, done
 
 
 def test_a_cel_rule_gets_a_warning_exactly_if_the_producer_fails(online, tmp_path):

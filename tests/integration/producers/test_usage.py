@@ -131,7 +131,7 @@ def test_unused_lists_what_nobody_has_fetched_and_nothing_refers_to(serve, regis
     for item in table.scan()["Items"]:
         if item["pk"] == "META" and "us" in item:
             table.put_item(Item=item | {"us": item["us"] - 40})
-        elif item["pk"] == "USE/./3":
+        elif item["pk"] == f"USE/./{registry.get('/subjects/long-ago/versions/1')['id']}":
             table.put_item(Item=item | {"dy": item["dy"] - 40})
         elif item["sk"].startswith("V#"):
             table.put_item(Item=item | {"ts": item["ts"] - 40 * DAY})

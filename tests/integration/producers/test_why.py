@@ -143,8 +143,8 @@ def test_who_is_affected(serve, registrar, tmp_path):
     registry.register("bills", {"type": "array", "items": "shop.Order"}, references=[{"name": "shop.Order", "subject": "order", "version": 2}])
     until(lambda: registry.get("/x/usage?subject=order")["versions"][0].get("lastDay"))
     write(tmp_path, {"new.avsc": ORDER})
-    said(registrar("drafts", "create", "order", "new.avsc", "--url", registry.url))
-    commands = [("check new.avsc --subject order", 0), ("drafts get order 1", 0), ("referrers order", 0), ("delete order", 1)]
+    registry.do("POST", "/subjects/order/drafts", {"schema": json.dumps(ORDER)})
+    commands = [("check new.avsc --subject order", 3), ("drafts get order 1", 0), ("referrers order", 0), ("delete order", 1)]
     texts = [said(registrar(*command.split(), "--url", registry.url), status) for command, status in commands]
     texts = [registry.page("draft?subject=order&draft=1"), *texts, registry.page("delete?subject=order")]
     assert all("bills (version 1)" in text for text in texts), texts

@@ -14,9 +14,8 @@ def test_an_empty_schema_is_refused(online, tmp_path, file, empty):
     said(online("push"))
     write(tmp_path, {file: empty})
 
-    for command in ["register", "a", file], ["validate", "a", file], ["lookup", "a", file]:
-        assert "it is empty" in said(online(*command), 1)
-    for command in ["check", "--git=main"], ["check", file, "--subject=a"], ["push"]:
+    assert "it is empty" in said(online("lookup", "a", file), 1)
+    for command in ["register", "a", file], ["validate", "a", file], ["check", "--git=main"], ["check", file, "--subject=a"], ["push"]:
         assert "it is empty" in said(online(*command), 3)
 
 

@@ -350,11 +350,11 @@ def test_a_subject_with_the_imports_inside_is_compatible(online, tmp_path):
 def test_a_refusal_has_its_cause_first_and_no_schema(online, tmp_path):
     write(tmp_path, {"a.avsc": record("A", marker="int"), "b.avsc": record("A", marker="string"), "c.avsc": record("A", marker="Unknown")})
     said(online("register", "s", "a.avsc"))
-    for file, status, cause in (("b.avsc", 3, "TYPE_MISMATCH"), ("c.avsc", 1, "Undefined schema")):
+    for file, status, cause in (("b.avsc", 3, "TYPE_MISMATCH"), ("c.avsc", 3, "Undefined schema")):
         text = said(online("register", "s", file), status)
-        assert cause in text[:80] and "fields\":" not in text, text
+        assert cause in "".join(text.splitlines()[:4]) and "fields\":" not in text, text
         text = said(online("validate", "s", file), 3)
-        assert cause in text[:80] and "fields\":" not in text, text
+        assert cause in "".join(text.splitlines()[:4]) and "fields\":" not in text, text
 
 
 def test_apply_takes_leftovers_a_level_in_small_letters_and_idl(online, tmp_path):

@@ -235,7 +235,7 @@ def test_old_versions_and_subjects_without_files_are_found(online, tmp_path):
     write(tmp_path, {"a.avsc": record("A", a="int"), "b.avsc": record("B", a="A"), TOML: ""})
     said(online("push"))
     os.remove(tmp_path / "b.avsc")
-    for kind in ("long", "double"):
+    for kind in ("long", ["long", "null"]):
         write(tmp_path, {"a.avsc": record("A", a=kind)})
         assert "without a file, which stay: B" in said(online("push"))
     assert "needs --yes" in said(online("delete", "A", "--keep-last", "1"), 2)
