@@ -5,7 +5,7 @@ use crate::api::{Api, ReadAhead};
 use crate::error::PageError;
 use crate::html::cut;
 use crate::page::Page;
-use registrar_explain::judge::{Against, Change, Earlier, Effort, Judge, Judgment, Problem, Standing};
+use registrar_explain::judge::{Against, Change, Earlier, Effort, Judge, Judgment, Problem, Standing, Unlisted};
 use registrar_explain::{ApprovedCauses, CheckConfig, Explanation, Suggestions, UpgradeOrder, Version};
 use registrar_formats::Budget;
 use registrar_formats::review::{Cause, Direction, LossKind};
@@ -17,9 +17,6 @@ use std::sync::Arc;
 /// The most earlier versions that one compatibility comparison reads. Each takes a REST request, and a schema to parse.
 const MAX_READ_VERSIONS: usize = 100;
 const TOO_MANY_VERSIONS: &str = "a page reads only the newest hundred versions";
-/// The most incompatibilities that a comparison of two schemas describes in one direction, since a page repeats them
-/// for each compatibility level.
-const MOST_DESCRIBED: usize = 100;
 
 /// The options of a subject's configuration that affect the result of a compatibility check.
 #[derive(Clone, Copy)]
@@ -88,6 +85,7 @@ pub(crate) struct Comparison {
     incompatibilities: Vec<Incompatibilities>,
     /// The sentence about the first misread value for which the registry refuses the schema.
     misreading: Option<String>,
+    unlisted_losses: Vec<Unlisted>,
     order: Option<UpgradeOrder>,
     /// Why a version that the level compares has been left out, or `None` if none has.
     stop_reason: Option<String>,
@@ -135,15 +133,20 @@ impl Comparison {
             }
             if let Some(last) = all.last_mut() {
                 last.count += 1;
-                last.first.extend((last.count <= MOST_DESCRIBED).then_some(described));
+                last.first.push(described);
             }
         }
+        for Unlisted { position, direction, count } in judgment.unlisted_breaks {
+            let is_same = |all: &&mut Incompatibilities| (all.against, all.direction) == (added[position], direction);
+            self.incompatibilities.iter_mut().filter(is_same).for_each(|all| all.count += count);
+        }
+        self.unlisted_losses = judgment.unlisted_losses;
         self.problems.extend(judgment.problems);
     }
 
-    /// Returns whether a break or a loss is found.
+    /// Returns whether a break or a proven loss is found.
     pub(crate) fn has_harm(&self) -> bool {
-        self.problems.iter().any(|problem| problem.explained().is_some())
+        self.problems.iter().any(|problem| problem.explained().is_some() && problem.severity().refuses())
     }
 
     /// Returns the sentences about what is not judged.
@@ -164,6 +167,12 @@ impl Comparison {
     /// schema reads old records count at every level, since those records stay in the topic.
     pub(crate) fn losses(&self, level: Level) -> impl Iterator<Item = &Explanation> {
         self.all_losses().filter(move |loss| loss.direction == Direction::Backward || level.checks_forward())
+    }
+
+    /// Returns how many further losses there are than [`Self::losses`] lists.
+    pub(crate) fn unlisted_loss_count(&self, level: Level) -> usize {
+        let counts = |one: &&Unlisted| one.direction == Direction::Backward || level.checks_forward();
+        self.unlisted_losses.iter().filter(counts).map(|one| one.count).sum()
     }
 
     /// Returns the first change that loses data in a direction which `level` checks. A rename without an alias counts

@@ -1,6 +1,6 @@
 //! `Judge`, which compares a new version with the earlier ones, and finds its breaks and losses.
 
-use super::problem::{Against, Age, Explained, Problem};
+use super::problem::{Against, Age, Explained, Problem, is_proven};
 use super::search::ChangeSearch;
 use crate::explanation::{ExampleSearch, Explainer, Explanation, Explanations, Version};
 use crate::order::{UpgradeOrder, UpgradeSafety};
@@ -12,6 +12,9 @@ use registrar_formats::{
 use registrar_model::{Level, Policy};
 use std::collections::HashSet;
 use std::sync::Arc;
+
+/// The most breaks, and the most losses, that a bounded judgment keeps of one comparison. Each may hold long names.
+const MOST_LISTED: usize = 100;
 
 /// A new version, with the settings by which it is judged.
 #[derive(Clone, Copy)]
@@ -37,7 +40,8 @@ pub enum Effort {
     Problems,
     /// All problems are found, and the order in which clients can upgrade.
     ProblemsAndOrder,
-    /// The compatibility checks of a request may take this many steps. Each direction ends at its first broken version.
+    /// The compatibility checks of a request may take this many steps. Each direction ends at its first broken version,
+    /// and a long list of problems is cut.
     Bounded(u64),
 }
 
@@ -92,9 +96,24 @@ pub struct Judgment {
     pub problems: Vec<Problem>,
     /// A sentence for each comparison that has stopped early, because it has found too many differences.
     pub cut_comparisons: Vec<String>,
+    /// The breaks that a bounded judgment has found, but does not list.
+    pub unlisted_breaks: Vec<Unlisted>,
+    /// The losses that a bounded judgment has found, but does not list.
+    pub unlisted_losses: Vec<Unlisted>,
     safety: UpgradeSafety,
     /// What each comparison has found, with the position of its version, also if the level does not check it.
     comparisons: Vec<(usize, Direction, Explanations)>,
+}
+
+/// The number of problems that are cut from the list of one comparison.
+#[derive(Clone, Copy)]
+pub struct Unlisted {
+    /// The position of the compared version.
+    pub position: usize,
+    /// The direction of the comparison.
+    pub direction: Direction,
+    /// How many problems are cut.
+    pub count: usize,
 }
 
 impl<'a> Judge<'a> {
@@ -154,8 +173,10 @@ impl<'a> Judge<'a> {
         if self.added_count != 1 || self.latest.is_none() {
             self.add_drift();
         }
-        for direction in [Direction::Backward, Direction::Forward] {
-            self.add_hidden_losses(direction);
+        if self.judgment.unlisted_breaks.is_empty() && self.judgment.unlisted_losses.is_empty() {
+            for direction in [Direction::Backward, Direction::Forward] {
+                self.add_hidden_losses(direction);
+            }
         }
         self.judgment
     }
@@ -184,7 +205,7 @@ impl<'a> Judge<'a> {
             return Ok(());
         }
         let latest = self.latest.as_ref().filter(|_| !is_latest).map(|(latest, _)| &latest.schema);
-        let found = self.explainer.explain(new, old, latest, direction, &differences);
+        let mut found = self.explainer.explain(new, old, latest, direction, &differences);
         if found.is_cut {
             let (name, label, count) = (direction.name(), &against.label, differences.len());
             self.judgment
@@ -192,16 +213,21 @@ impl<'a> Judge<'a> {
                 .push(format!("the {name} comparison with {label} stops after {count} differences"));
         }
 
-        if is_checked {
-            self.add_breaks(old, against, direction, &found)?;
-        }
-        if is_reported {
-            self.add_losses(old, against, &found);
-        }
         if found.are_breaks_harmless == Some(false) && !found.breaks.is_empty() && (is_checked || is_latest) {
             self.settle(direction);
         }
-        self.judgment.comparisons.push((against.position, direction, found));
+        if self.check_budget.is_some() {
+            self.judgment.safety.regard(direction, &found);
+        } else {
+            self.judgment.comparisons.push((against.position, direction, found.clone()));
+        }
+
+        if is_checked {
+            self.add_breaks(old, against, direction, &mut found)?;
+        }
+        if is_reported {
+            self.add_losses(old, against, found);
+        }
         Ok(())
     }
 
@@ -226,13 +252,17 @@ impl<'a> Judge<'a> {
         old: &Version,
         against: &Against,
         direction: Direction,
-        found: &Explanations,
+        found: &mut Explanations,
     ) -> Result<(), Exceeded> {
+        let mut breaks = std::mem::take(&mut found.breaks);
+        let unlisted = self.shorten(&mut breaks, against);
+        self.judgment.unlisted_breaks.extend(unlisted);
+
         let mut inherited = HashSet::new();
         if against.age != Age::Latest {
             inherited = self.breaks_of_latest(old, direction)?;
         }
-        for mut one in self.describe(old, against, found.breaks.clone(), found.is_cut) {
+        for mut one in self.describe(old, against, breaks, found.is_cut || unlisted.is_some()) {
             if inherited.contains(&one.explanation.cause.sentence) {
                 one.against = Some(Against { age: Age::Inherited, ..against.clone() });
             }
@@ -241,9 +271,9 @@ impl<'a> Judge<'a> {
         Ok(())
     }
 
-    fn add_losses(&mut self, old: &Version, against: &Against, found: &Explanations) {
+    fn add_losses(&mut self, old: &Version, against: &Against, found: Explanations) {
         let level = self.change.level;
-        let mut losses = found.losses.clone();
+        let mut losses = found.losses;
 
         // A search that has run out of steps has not found the change undecidable, but has not judged it.
         if let Some(limit) = &found.exceeded
@@ -253,8 +283,17 @@ impl<'a> Judge<'a> {
             self.judgment.problems.push(Problem::Unjudged(why, level));
         }
 
-        let losses = self.describe(old, against, losses, found.is_cut);
+        let unlisted = self.shorten(&mut losses, against);
+        self.judgment.unlisted_losses.extend(unlisted);
+        let losses = self.describe(old, against, losses, found.is_cut || unlisted.is_some());
         self.judgment.problems.extend(losses.into_iter().map(|loss| Problem::Loss(loss, level)));
+    }
+
+    /// Cuts a long list of a bounded judgment. The proven harms stay first, so that the verdict is that of the whole.
+    fn shorten(&self, found: &mut Vec<Explanation>, against: &Against) -> Option<Unlisted> {
+        let direction = found.get(MOST_LISTED).filter(|_| self.check_budget.is_some())?.direction;
+        found.sort_by_key(|one| !is_proven(&one.cause, against.age));
+        Some(Unlisted { position: against.position, direction, count: found.split_off(MOST_LISTED).len() })
     }
 
     /// Returns the sentences of the breaks that the latest version has with `old` too. Any other break is new: removing

@@ -13,7 +13,7 @@ mod gate;
 mod problem;
 mod search;
 
-pub use comparing::{Change, Earlier, Effort, Judge, Judgment, Standing};
+pub use comparing::{Change, Earlier, Effort, Judge, Judgment, Standing, Unlisted};
 pub use gate::{Approval, Approvals, Cleared, Decision, Entries, Force, Judged, NoEntries, Ruling};
 pub use problem::{Against, Age, BrokenRule, Explained, Problem, Severity, WayPast};
 pub use search::{ChangeSearch, FoundChanges, FoundField};

@@ -3,7 +3,7 @@
 use crate::explanation::Explanation;
 use crate::hazards::{Hazard, HazardKind};
 use registrar_api::Violation;
-use registrar_formats::review::{Direction, FindingIds, LossKind, NamedHarms, Site};
+use registrar_formats::review::{Cause, Direction, FindingIds, LossKind, NamedHarms, Site};
 use registrar_model::Level;
 
 /// One thing that is wrong with a schema change, or that could not be ruled out.
@@ -201,15 +201,7 @@ impl Explained {
 
     /// Returns whether the schemas prove this loss, for records of a version that is in use.
     pub fn is_proven_loss(&self) -> bool {
-        let cause = &self.explanation.cause;
-        let age = self.against.as_ref().map_or(Age::Latest, |against| against.age);
-        match cause.loss_kind() {
-            _ if age == Age::Withdrawn || cause.doubt.is_some() => false,
-            Some(LossKind::Undecided | LossKind::NumberNotReserved | LossKind::UnknownSymbol) => false,
-            // Only a third version tells a renamed constant from one that takes the number of another.
-            Some(LossKind::SymbolChanged) => age != Age::Latest || cause.is_about_replaced_enum(),
-            _ => true,
-        }
+        is_proven(&self.explanation.cause, self.against.as_ref().map_or(Age::Latest, |against| against.age))
     }
 
     /// Returns this loss as a breach of the lint rule `data-loss`.
@@ -223,5 +215,16 @@ impl Explained {
             needs_edit: self.against.is_none(),
             against: self.against,
         }
+    }
+}
+
+/// Returns whether the schemas prove the harm of `cause` to the records of a version of this `age`.
+pub(super) fn is_proven(cause: &Cause, age: Age) -> bool {
+    match cause.loss_kind() {
+        _ if age == Age::Withdrawn || cause.doubt.is_some() => false,
+        Some(LossKind::Undecided | LossKind::NumberNotReserved | LossKind::UnknownSymbol) => false,
+        // Only a third version tells a renamed constant from one that takes the number of another.
+        Some(LossKind::SymbolChanged) => age != Age::Latest || cause.is_about_replaced_enum(),
+        _ => true,
     }
 }

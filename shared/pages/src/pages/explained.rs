@@ -178,7 +178,8 @@ pub(super) fn losses(
             }
         }
     };
-    let shown = TruncatedList::of(page, losses.len(), losses.iter().take(MAX_LOSSES).map(render));
+    let count = losses.len() + comparison.unlisted_loss_count(level);
+    let shown = TruncatedList::of(page, count, losses.iter().take(MAX_LOSSES).map(render));
     html! {
         h2 { "Values that are lost" }
         (shown)

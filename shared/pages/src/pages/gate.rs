@@ -133,12 +133,17 @@ impl<'a> Judged<'a> {
         self.summary.as_ref().and_then(|summary| summary.latest_version).unwrap_or_default()
     }
 
-    fn problems(&self) -> Vec<Problem> {
-        let mut problems = match &self.assessed {
+    /// Returns the problems that the judge has found, without those that only the registry knows.
+    fn own_problems(&self) -> Vec<Problem> {
+        match &self.assessed {
             None => Vec::new(),
             Some(Ok((_, assessment))) => assessment.problems(),
             Some(Err(error)) => vec![unjudged(error, self.summary.as_ref())],
-        };
+        }
+    }
+
+    fn problems(&self) -> Vec<Problem> {
+        let mut problems = self.own_problems();
         if self.is_incompatible()
             && !problems.iter().any(|problem| problem.explained().is_some() && problem.severity().refuses())
         {
@@ -153,8 +158,9 @@ impl<'a> Judged<'a> {
         problems
     }
 
+    /// Returns the harm of the change itself. The registry may refuse it for other reasons, such as a content rule.
     pub(super) fn harm(&self) -> Harm {
-        let problems = self.problems();
+        let problems = self.own_problems();
         let may_harm =
             |problem: &Problem| problem.severity() == Severity::Warns || matches!(problem, Problem::Unjudged(..));
         if problems.iter().any(|problem| problem.severity().refuses()) {
