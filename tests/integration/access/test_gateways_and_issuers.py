@@ -68,7 +68,7 @@ def test_a_command_names_a_proxy_that_decodes_slashes(serve, stub, registrar, tm
     assert registrar("push", ".", "--url", url).returncode == 0
     front = stub(lambda request: forward(url, replace(request, path=request.path.replace("%2F", "/"))))
     done = registrar(*words, "--url", front.url)
-    assert done.returncode == 1 and "a proxy may have decoded its %2F" in done.stderr, done.stderr
+    assert done.returncode == (3 if words[0] == "register" else 1) and "a proxy may have decoded its %2F" in done.stderr, done.stderr
 
 
 @pytest.mark.parametrize("status", [429, 502])

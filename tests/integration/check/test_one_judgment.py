@@ -2,12 +2,14 @@
 import json
 import re
 from dataclasses import dataclass
+from urllib.parse import urlencode
 
 import pytest
 
 from serve.http_client import Http
 from support.browsing import Browser
 from support.encrypting import ENCRYPT, RULES, TAGGED, project
+from support.registry import Registry
 from support.schema_trees import commit, said, write
 
 SUBJECT = "tolls-value"
@@ -200,3 +202,22 @@ def test_an_approval_covers_no_further_harm_and_forces_nothing_that_the_registry
     write(tmp_path, {change.file: change.new})
     assert not change.send("register", approval).is_refused
     assert said(online("audit", "--subject", SUBJECT)).count("Unchecked") == len(change.history)
+
+
+def test_a_forced_tag_holds_only_on_top_of_the_compared_version(online, tmp_path):
+    change = Change(online, tmp_path, "break", "AVRO", REFUSED["break", "AVRO"])
+    change.prepare("tag")
+    assert change.wire.post(f"/subjects/{SUBJECT}/versions/1/tags?force=true&ifLatest=1", {}).status == 412
+
+
+def test_a_form_with_more_losses_than_it_lists_says_so_and_confirms_only_its_own_text(online, tmp_path):
+    old, new = (proto(" ".join(f"{kind} f{number} = {number};" for number in range(2, 152))) for kind in ("int64", "int32"))
+    change = Change(online, tmp_path, "loss", "PROTOBUF", [old, new])
+    change.prepare("ui register")
+    approval = change.send("ui register").approval
+    assert "of <code>150</code> losses" in Registry(online.url).page("check?" + urlencode({"subject": SUBJECT, "schema": new}))
+
+    change.new = new.replace("string id", "string key")
+    assert change.send("ui register", approval).is_refused
+    change.new = new
+    assert not change.send("ui register", approval).is_refused

@@ -16,6 +16,7 @@ from serve.http_client import Http
 from serve.paths import ROOT
 
 SETTLING_SECONDS = 2.1
+IDS_FROM_ONE = {"REGISTRAR_EXACT_CONFLUENT": "true"}
 PROBES = ["/schemas/ids/1", "/subjects/s/versions/1", "/subjects/s/versions/latest"]
 
 
@@ -32,7 +33,7 @@ def warm(*wires):
 
 def test_a_delete_on_one_server_is_seen_at_once_by_another(serve, dynamodb):
     with counting(dynamodb) as proxy:
-        one = Http(serve("--table", "fleet", "--endpoint", dynamodb, "--create-table").url)
+        one = Http(serve("--table", "fleet", "--endpoint", dynamodb, "--create-table", env=IDS_FROM_ONE).url)
         other = Http(serve("--table", "fleet", "--endpoint", proxy.url).url)
         assert register(one, "s", 1).status == 200
         warm(one, other)
@@ -49,7 +50,7 @@ def test_a_delete_on_one_server_is_seen_at_once_by_another(serve, dynamodb):
 def test_within_the_bound_on_staleness_a_read_makes_no_call(serve, dynamodb):
     with counting(dynamodb) as proxy:
         place = ("--table", "stale", "--endpoint", proxy.url, "--create-table")
-        wire = Http(serve(*place, env={"REGISTRAR_MAX_STALENESS_SECONDS": "300"}).url)
+        wire = Http(serve(*place, env=IDS_FROM_ONE | {"REGISTRAR_MAX_STALENESS_SECONDS": "300"}).url)
         assert (wire.get(PROBES[0]).status, register(wire, "s", 1).status) == (404, 200)
         first = [wire.get(path).json for path in PROBES]
         proxy.calls.clear()
