@@ -3,6 +3,7 @@
 use crate::failure::{Exit, Failure};
 use crate::flags::{AcceptFlag, Submission};
 use crate::help::online;
+use crate::review::hints::or_noted;
 use crate::review::writing::{cleared_or_refused, note_passed};
 use crate::subjects::Intent;
 use crate::terminal::Terminal;
@@ -35,6 +36,7 @@ impl Register {
                 return Err(Exit::Finding.because(format!("an import is refused{hint}; nothing is written")));
             }
 
+            or_noted("the registry's own refusal", schema.record_refusal(&judged, normalize).await);
             let cleared = cleared_or_refused(&judged.outcome, output)?;
             let registered = Box::pin(schema.register(&mut judged, cleared, normalize)).await?;
             let warnings = registered["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str);

@@ -221,3 +221,10 @@ def test_a_form_with_more_losses_than_it_lists_says_so_and_confirms_only_its_own
     assert change.send("ui register", approval).is_refused
     change.new = new
     assert not change.send("ui register", approval).is_refused
+
+
+def test_why_knows_a_registration_that_the_registry_has_refused(online, tmp_path):
+    change = Change(online, tmp_path, "break", "AVRO", REFUSED["break", "AVRO"])
+    change.prepare("register")
+    assert change.send("register").is_refused
+    assert "Toll.fee changes from int to string" in said(online("why", SUBJECT))

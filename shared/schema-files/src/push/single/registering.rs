@@ -9,7 +9,7 @@ use crate::push::warnings::first_references_warning;
 use crate::review::registered::{cause_first, is_denied_or_missing};
 use crate::review::{Obstacle, Opinion, Outcome, Review, SchemaReport, Style, SubjectCheck, SubjectState, try_dry_run};
 use registrar_api::Validation;
-use registrar_client::{Call, ErrorKind, Failure, Silent, Transport, is_unknown_route};
+use registrar_client::{Call, ErrorKind, Failure, Silent, Transport, calls, is_unknown_route};
 use registrar_explain::hazards::encryption_note;
 use registrar_explain::judge::{Approvals, Cleared, Force};
 use registrar_formats::review::DATA_LOSS_RULE;
@@ -91,6 +91,17 @@ impl Submission<'_> {
             return Ok(Outcome::of_existing_version(check.review, schema));
         }
         check.decide(schema, Opinion::of(dry_run.as_ref(), self.body())).await
+    }
+
+    /// Lets a registrar refuse a schema that its dry run has refused, so that `why`, its log and its metrics know of the
+    /// attempt. The request has a condition that no subject meets, so it cannot write.
+    pub async fn record_refusal(&self, judged: &JudgedSubmission, normalize: bool) -> Result<(), Failure> {
+        let is_refused_by_dry_run = matches!(judged.outcome.obstacle, Some(Obstacle::Level | Obstacle::ContentRule));
+        let Some(body) = self.body().filter(|_| is_refused_by_dry_run && judged.outcome.cleared.is_none()) else {
+            return Ok(());
+        };
+        let call = calls::register(&self.subject, body).flag("normalize", normalize).with("ifLatest", i32::MAX);
+        self.imports.client.respond(&call).await.map(drop)
     }
 
     /// Registers the imports that are missing and then the schema, and returns the registry's response.
