@@ -189,7 +189,7 @@ def test_a_content_rule_that_allows_force_is_approved_in_the_same_way(online, tm
 def test_the_id_of_a_pull_request_approves_the_same_change_everywhere(online, tmp_path, language):
     change = Change(online, tmp_path, "loss", language, REFUSED["loss", language])
     change.prepare("register")
-    assert len({change.send(way).approval for way in ("check --git", "check", "validate", "register", "push", "apply", "ui register")}) == 1
+    assert len({change.send(way).approval for way in ("check --git", "check", "validate", "register", "push", "apply")}) == 1
 
 
 def test_an_approval_covers_no_further_harm_and_forces_nothing_that_the_registry_takes(online, tmp_path):

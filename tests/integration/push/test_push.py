@@ -84,7 +84,8 @@ def test_a_refusal_of_the_server_says_what_was_written(registrar, stub, tmp_path
     write(tmp_path, SHOP)
     answers = {"/subjects/shop.Address/versions": Response({"id": 7, "version": 1}),
                "/subjects/shop.Buyer/versions": Response({"error_code": 42201, "message": "No"}, 422)}
-    other = stub(lambda request: answers.get(request.path.partition("?")[0], Response({"error_code": 40401, "message": "No"}, 404)))
+    missing = Response({"error_code": 40401, "message": "No"}, 404)
+    other = stub(lambda request: answers.get(request.path.partition("?")[0], missing) if request.method == "POST" else missing)
     text = said(registrar("push", "avro", "--url", other.url), 1)
     assert "wrote shop.Address" in text and "Buyer.avsc as shop.Buyer" in text and "1 of 3 changes are written" in text
     assert "made no dry run for 3" in text

@@ -41,11 +41,17 @@ pub enum Effort {
     /// All problems are found, and the order in which clients can upgrade.
     ProblemsAndOrder,
     /// The compatibility checks of a request may take this many steps. Each direction ends at its first broken version,
-    /// and a long list of problems is cut.
+    /// and a long list of problems is cut. The problems have no ids, so only the texts of the change can be approved.
     Bounded(u64),
 }
 
 impl Effort {
+    /// Returns the source of the ids for one comparison. It indexes every path, which long names make too large for a
+    /// request.
+    pub(super) fn ids<'s>(self, new: &'s Version, old: &'s Version) -> FindingIds<'s> {
+        if matches!(self, Self::Bounded(_)) { FindingIds::none() } else { FindingIds::new(&new.schema, &old.schema) }
+    }
+
     /// Returns the budget of a search for losses. A command has no deadline, so it reaches further than a server.
     pub(super) fn search_steps(self) -> u64 {
         if matches!(self, Self::Bounded(_)) { DEFAULT_STEPS } else { 2 * DEFAULT_STEPS }
@@ -173,7 +179,10 @@ impl<'a> Judge<'a> {
         if self.added_count != 1 || self.latest.is_none() {
             self.add_drift();
         }
-        if self.judgment.unlisted_breaks.is_empty() && self.judgment.unlisted_losses.is_empty() {
+
+        // A request spares this search if it cannot change the verdict.
+        let is_refused = self.judgment.problems.iter().any(|problem| problem.severity().refuses());
+        if self.check_budget.is_none() || !is_refused {
             for direction in [Direction::Backward, Direction::Forward] {
                 self.add_hidden_losses(direction);
             }
@@ -262,7 +271,7 @@ impl<'a> Judge<'a> {
         if against.age != Age::Latest {
             inherited = self.breaks_of_latest(old, direction)?;
         }
-        for mut one in self.describe(old, against, breaks, found.is_cut || unlisted.is_some()) {
+        for mut one in self.describe(old, against, breaks, found.is_cut) {
             if inherited.contains(&one.explanation.cause.sentence) {
                 one.against = Some(Against { age: Age::Inherited, ..against.clone() });
             }
@@ -285,7 +294,7 @@ impl<'a> Judge<'a> {
 
         let unlisted = self.shorten(&mut losses, against);
         self.judgment.unlisted_losses.extend(unlisted);
-        let losses = self.describe(old, against, losses, found.is_cut || unlisted.is_some());
+        let losses = self.describe(old, against, losses, found.is_cut);
         self.judgment.problems.extend(losses.into_iter().map(|loss| Problem::Loss(loss, level)));
     }
 
@@ -325,7 +334,7 @@ impl<'a> Judge<'a> {
         }
         let new = self.change.new;
         self.change.examples.illustrate(new, old, &mut explanations);
-        let mut ids = if is_cut { FindingIds::none() } else { FindingIds::new(&new.schema, &old.schema) };
+        let mut ids = if is_cut { FindingIds::none() } else { self.change.effort.ids(new, old) };
         explanations.into_iter().map(|one| Explained::new(one, Some(against.clone()), &mut ids)).collect()
     }
 
@@ -375,7 +384,7 @@ impl<'a> Judge<'a> {
             return;
         }
 
-        let mut ids = FindingIds::new(&new.schema, &latest.schema);
+        let mut ids = self.change.effort.ids(new, latest);
         let mut hidden = Vec::<Explained>::new();
         for cause in causes {
             let loss = Explained::new(Explanation::new(cause, direction), Some(against.clone()), &mut ids);

@@ -122,9 +122,9 @@ impl<'a> Describer<'a> {
     }
 
     fn ids(&mut self, position: usize) -> &mut FindingIds<'a> {
-        let new = self.change.new;
+        let Change { new, effort, .. } = self.change;
         let old = self.cited.get(&position).map_or(new, Arc::as_ref);
-        self.ids.entry(position).or_insert_with(|| FindingIds::new(&new.schema, &old.schema))
+        self.ids.entry(position).or_insert_with(|| effort.ids(new, old))
     }
 
     fn lint(&mut self, lint: &Lint) -> BrokenRule {
