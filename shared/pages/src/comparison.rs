@@ -149,6 +149,11 @@ impl Comparison {
         self.problems.iter().any(|problem| problem.explained().is_some() && problem.severity().refuses())
     }
 
+    /// Frees the breaks among the problems, for a page that shows their descriptions and approves nothing.
+    pub(crate) fn free_breaks(&mut self) {
+        self.problems.retain(|problem| !matches!(problem, Problem::Break(_)));
+    }
+
     /// Returns the sentences about what is not judged.
     pub(crate) fn omissions(&self) -> Vec<String> {
         let sentence = |problem: &Problem| match problem {

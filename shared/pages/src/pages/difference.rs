@@ -215,10 +215,13 @@ async fn changed_references(page: &Page<'_>, old: &StoredVersion, new: &StoredVe
 }
 
 async fn verdicts_by_level(page: &Page<'_>, question: ComparisonRequest<'_>) -> Result<Markup, PageError> {
-    let with_all = Comparison::of(page, question, Level::FullTransitive, Reach::Verdict).await?;
+    let mut with_all = Comparison::of(page, question, Level::FullTransitive, Reach::Verdict).await?;
     // If all versions agree with the new one, none can show drift, and they need not be read again.
     let reach = if with_all.has_harm() { Reach::Records } else { Reach::Verdict };
-    let with_one = Comparison::of(page, question, Level::Full, reach).await?;
+    with_all.free_breaks();
+    let mut with_one = Comparison::of(page, question, Level::Full, reach).await?;
+    with_one.free_breaks();
+
     let of_level = |level: Level| if level.is_transitive() { &with_all } else { &with_one };
     let in_force = question.summary.compatibility_level.as_deref().and_then(Level::parse);
     let row = |level| verdicts::row(page, &question.summary.subject, of_level(level), level, Some(level) == in_force);
