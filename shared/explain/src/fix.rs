@@ -8,10 +8,13 @@ use registrar_formats::json_text::indented;
 use registrar_formats::review::Site;
 use registrar_text::{LineEdit, rewritten};
 use serde::Serialize;
-use similar::{ChangeTag, TextDiff};
+use similar::{Algorithm, ChangeTag, TextDiff};
 use std::collections::HashSet;
 use std::fmt;
 use std::hash::Hash;
+
+/// The size from which a text gets the faster kind of diff.
+const LONG_TEXT_BYTES: usize = 50_000;
 
 /// The most edits, side effects or names that one list in a sentence spells out. A longer list ends with a count.
 const MAX_CLAUSES: usize = 3;
@@ -70,7 +73,15 @@ impl Serialize for Fix {
 }
 
 fn hunks(old: &str, new: &str, context: usize) -> String {
-    TextDiff::from_lines(old, new).unified_diff().context_radius(context).missing_newline_hint(false).to_string()
+    // The default takes quadratic time if thousands of lines change.
+    let algorithm = if old.len() > LONG_TEXT_BYTES { Algorithm::Patience } else { Algorithm::Myers };
+    TextDiff::configure()
+        .algorithm(algorithm)
+        .diff_lines(old, new)
+        .unified_diff()
+        .context_radius(context)
+        .missing_newline_hint(false)
+        .to_string()
 }
 
 /// Returns the exact diff of two texts, and a diff for people. The second breaks up long lines, because a serializer
