@@ -222,9 +222,10 @@ impl Explained {
 pub(super) fn is_proven(cause: &Cause, age: Age) -> bool {
     match cause.loss_kind() {
         _ if age == Age::Withdrawn || cause.doubt.is_some() => false,
-        Some(LossKind::Undecided | LossKind::NumberNotReserved | LossKind::UnknownSymbol) => false,
         // Avro's specification lets an alias free a name for a new field, so that may be meant.
-        Some(LossKind::AliasTakesField) => false,
+        Some(
+            LossKind::AliasTakesField | LossKind::Undecided | LossKind::NumberNotReserved | LossKind::UnknownSymbol,
+        ) => false,
         // Only a third version tells a renamed constant from one that takes the number of another.
         Some(LossKind::SymbolChanged) => age != Age::Latest || cause.is_about_replaced_enum(),
         _ => true,
