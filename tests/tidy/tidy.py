@@ -88,6 +88,9 @@ for copying in ("-server", "-changes"):
 MAY_USE["registrar-serializers"] = {"registrar-api", "registrar-client", "registrar-codecs", "registrar-formats", "registrar-model", "registrar-net"}
 MAY_USE["registrar"].add("registrar-serializers")
 MAY_USE["registrar-explain"] = {"registrar-api", "registrar-client", "registrar-codecs", "registrar-formats", "registrar-model"}
+MAY_USE["registrar-contracts"] = {"registrar-api", "registrar-formats", "registrar-model", "registrar-text"}
+for judging in ("-client", "-explain", "-registry"):
+    MAY_USE["registrar" + judging].add("registrar-contracts")
 for advising in ("-explain", "-schema-files"):
     MAY_USE["registrar" + advising].add("registrar-access")
 for quoting in ("-content-rules", "-explain", "-formats"):

@@ -6,14 +6,13 @@ use crate::failure::{Exit, Failure};
 use crate::flags::{AcceptFlag, WorkerFlags};
 use crate::help::online;
 use crate::output::{listed, note};
-use crate::review::hints;
 use crate::review::writing::passed_lines;
+use crate::review::{configurations, hints};
 use crate::subjects::{encryption, reach};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_api::RegisterSchemaResponse;
-use registrar_client::{Call, RegistryClient, Reporter};
-use registrar_explain::REGISTRY_FLAGS;
+use registrar_client::{Call, RegistryClient};
 use registrar_explain::judge::Effort;
 use registrar_model::{ContextName, Subject};
 use registrar_schema_files::Project;
@@ -58,11 +57,20 @@ impl Apply {
 
         let folder = SchemaFolder::read(&self.folder, registrar_schema_files::read_alone, &self.only)?;
         let api = self.workers.open(&self.server.destination()?).await?;
-        let application = FolderApply::new(&api, &folder, Terminal::Normal.given_flags(&REGISTRY_FLAGS));
+        let application = FolderApply::new(&api, &folder);
 
         let mut plan = application.plan().await?;
         let reverted_subjects = application.older().await?;
         let reviews = Box::pin(self.judge(&application, &mut plan)).await?;
+        let config_changes = application.take_config_changes();
+        Box::pin(configurations::judge(
+            api.client(),
+            &application,
+            &mut plan,
+            &config_changes,
+            &self.accept.approvals(),
+        ))
+        .await?;
 
         let refused_count = FolderApply::refusals(&plan);
         let summary =
@@ -82,7 +90,6 @@ impl Apply {
             return Err(Exit::Finding.because("nothing is written"));
         }
 
-        let config_changes = application.take_config_changes();
         if self.dry_run {
             Box::pin(encryption::report_applied(api.client(), &config_changes)).await;
             reviews.iter().for_each(SubjectReview::note_planned_encryption);
@@ -160,6 +167,7 @@ impl SubjectReview {
         let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config, review).await;
         let mut outcomes = BTreeMap::new();
         for PlannedVersion { number, file, body, trial, referenced } in subject.versions {
+            configurations::check_members(&file.with_file_name("subject.json").display(), &body)?;
             let outcome =
                 versions.add(file.display().to_string(), &body, trial, referenced, project.settings_at(&file)?);
             outcomes.insert(number, Box::pin(outcome).await?);
@@ -178,7 +186,10 @@ impl SubjectReview {
                 note(&format!("{} v{number}: {line}", self.subject));
             }
         }
-        self.versions.report_unapplied_rules(&Terminal::Normal);
+        // Producers use the latest version, so the rules of an earlier one do not matter.
+        if let Some(last) = self.outcomes.values().next_back() {
+            last.report_standing_exposures(&Terminal::Normal);
+        }
     }
 
     /// Returns the request that registers the version with this number in the folder.

@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::flags::values::{name, without_nulls};
 use crate::help::online;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
+use crate::subjects::{ProjectFlags, SubjectArgument};
 use clap::{Args, Subcommand};
 use registrar_client::Transport;
 use registrar_client::calls::associations;
@@ -89,14 +89,14 @@ impl Associations {
         let list_call = match self.command {
             AssociationsCommand::List { id: Some(id), .. } => associations::by_id(id),
             AssociationsCommand::List { subject: Some(subject), .. } => {
-                associations::by_subject(self.project.resolver(&client)?.subject(&subject, Intent::Read).await?)
+                associations::by_subject(self.project.resolver(&client)?.subject(&subject).await?)
             }
             AssociationsCommand::List { topic, namespace, .. } => {
                 associations::by_name(namespace.as_deref().unwrap_or("-"), topic.as_deref().unwrap_or("-"))
             }
             AssociationsCommand::Set { id, topic, namespace, subject, part, lifecycle } => {
                 let lifecycle = lifecycle.map(|word| word.to_uppercase());
-                let subject = self.project.resolver(&client)?.subject(&subject, Intent::Change).await?;
+                let subject = self.project.resolver(&client)?.managing().literal(&subject)?;
                 let association =
                     without_nulls(json!({"subject": subject, "associationType": part, "lifecycle": lifecycle}));
                 let body = json!({"resourceId": id, "resourceName": topic, "resourceNamespace": namespace, "associations": [association]});

@@ -4,7 +4,7 @@ use crate::client::ClientFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::note;
-use crate::subjects::{Intent, ProjectFlags, no_effect};
+use crate::subjects::{ProjectFlags, no_effect};
 use clap::Args;
 use registrar_client::calls::access;
 use std::num::NonZeroUsize;
@@ -34,7 +34,7 @@ impl Audit {
         let client = self.flags.open().await?;
         let resolver = self.project.resolver(&client)?;
         let subject = match self.subject.and_then(|name| name.parse().ok()) {
-            Some(given) => Some(resolver.subject(&given, Intent::Read).await?),
+            Some(given) => Some(resolver.subject(&given).await?),
             None => None,
         };
         // A context as the filter would select only the events of its own settings.

@@ -5,7 +5,7 @@ use crate::client::ClientFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{plain, table};
-use crate::subjects::{Intent, ProjectFlags};
+use crate::subjects::ProjectFlags;
 use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 use registrar_access::Action;
@@ -55,7 +55,7 @@ impl Auth {
         let AuthCommand::Explain(mut question) = self.command;
         let client = self.flags.open().await?;
         if let Some(Ok(given)) = question.resource.as_deref().map(str::parse) {
-            question.resource = Some(self.project.resolver(&client)?.subject(&given, Intent::Read).await?.to_string());
+            question.resource = Some(self.project.resolver(&client)?.subject(&given).await?.to_string());
         }
 
         let Whole { typed, json } = client.call(question.call()?.whole()).await?;

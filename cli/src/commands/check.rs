@@ -12,7 +12,7 @@ use clap::Args;
 use registrar_client::Silent;
 use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
-use registrar_schema_files::review::{FixError, Review, SchemaReport, SchemaResult};
+use registrar_schema_files::review::{Baseline, FixError, Review, SchemaReport, SchemaResult};
 use registrar_text::Command;
 use std::collections::HashSet;
 
@@ -62,6 +62,7 @@ impl Check {
         let review = Review {
             level: self.level,
             policy: self.lenient.then_some(Policy::Lenient),
+            baseline: if self.validate { Baseline::Files } else { Baseline::Change },
             renames: self.rename.clone(),
             command: self.history.check_editable().is_ok().then(repeat_command),
             approvals: self.accept.approvals(),

@@ -1,7 +1,7 @@
 //! `registrar config`: shows or changes the compatibility level and other settings.
 
 use crate::failure::{Exit, Failure};
-use crate::flags::{ScopeFlags, level_parser};
+use crate::flags::{AcceptFlag, ScopeFlags, level_parser};
 use crate::help::online;
 use clap::Args;
 use registrar_client::calls::Setting;
@@ -19,6 +19,8 @@ pub(crate) struct Config {
     #[arg(long, value_name = "NAME=VALUE", value_parser = member, conflicts_with = "reset")]
     set: Vec<(String, Value)>,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     scope: ScopeFlags,
 }
 
@@ -31,7 +33,14 @@ impl Config {
 
         let level = self.level.map(|level| ("compatibility".to_owned(), level.name().into()));
         let members: Map<_, _> = self.set.into_iter().chain(level).collect();
-        self.scope.change_and_show(Setting::Config, (!members.is_empty()).then(|| members.into()), false).await
+        self.scope
+            .change_and_show(
+                Setting::Config,
+                (!members.is_empty()).then(|| members.into()),
+                false,
+                &self.accept.approvals(),
+            )
+            .await
     }
 }
 

@@ -6,7 +6,7 @@ use crate::flags::AliasFlag;
 use crate::flags::KeyDeletion;
 use crate::flags::values::{name, text_file, without_nulls};
 use crate::help::online;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
+use crate::subjects::{ProjectFlags, SubjectArgument, VersionName};
 use clap::{Args, Subcommand};
 use registrar_api::Dek;
 use registrar_client::calls::key_registry as keys;
@@ -112,8 +112,8 @@ impl Deks {
         let client = self.server.open().await?;
         let output = self.server.output;
         let resolver = self.project.resolver(&client)?;
-        let subject_to_read = async |dek: &DekName| resolver.subject(&dek.subject, Intent::Read).await;
-        let subject_to_change = async |dek: &DekName| resolver.subject(&dek.subject, Intent::Change).await;
+        let subject_to_read = async |dek: &DekName| resolver.subject(&dek.subject).await;
+        let subject_to_change = async |dek: &DekName| self.project.resolver(&client)?.managing().literal(&dek.subject);
 
         let call = match self.command {
             DeksCommand::List { kek, deleted } => {

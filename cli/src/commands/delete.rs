@@ -2,13 +2,16 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::flags::AliasFlag;
+use crate::flags::{AcceptFlag, AliasFlag};
 use crate::help::online;
 use crate::output::{note, plain};
 use crate::review::hints;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName, no_effect, producers};
+use crate::review::writing::clear_exposures;
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, VersionName, no_effect, producers};
 use clap::Args;
 use registrar_client::{Call, RegistryClient, Transport, calls};
+use registrar_explain::exposure::LatestChange;
+use registrar_model::Subject;
 use registrar_text::shell_word;
 use serde_json::{Value, json};
 use std::io::{IsTerminal, Write};
@@ -34,6 +37,8 @@ pub(crate) struct Delete {
     #[command(flatten)]
     alias: AliasFlag,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
@@ -45,7 +50,7 @@ impl Delete {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
-            self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
+            self.project.resolver(&client)?.managing().versioned(&self.subject, self.version).await?;
         let subject = &subject;
         self.check_version_in_name(subject, version)?;
         self.alias.check(&client, subject).await?;
@@ -70,7 +75,9 @@ impl Delete {
         };
 
         super::usage::warn_of_recent_use(&client, subject, version.as_slice()).await;
-        producers::report_removal(&client, subject.as_str(), version).await;
+        let change = Box::pin(LatestChange::by_removal(&client, &Subject::parse(subject.as_str()), version)).await?;
+        clear_exposures(&change.exposures, &self.accept.approvals(), self.server.output)?;
+        producers::report(&change);
         if self.permanent && !self.yes {
             confirm("a permanent delete", &format!("Permanently delete {target}? Records may become unreadable."))?;
         }

@@ -5,7 +5,7 @@ use crate::help::online;
 use crate::output::lines;
 use crate::review::report::is_coloured;
 use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags};
-use crate::subjects::{Intent, SubjectArgument, SubjectResolver, VersionName};
+use crate::subjects::{SubjectArgument, SubjectResolver, VersionName};
 use clap::{Args, ColorChoice};
 use registrar_client::Silent;
 use registrar_formats::Schema;
@@ -141,8 +141,7 @@ impl Diff {
         }
         let SchemaSource::Subject(name, version) = registered else { return Ok(None) };
         let client = self.sources.server.open().await?.uncounted();
-        let (subject, version) =
-            SubjectResolver::new(&client, &search.project).versioned(name, *version, Intent::Read).await?;
+        let (subject, version) = SubjectResolver::new(&client, &search.project).versioned(name, *version).await?;
         if version.unwrap_or_default() != VersionName::Latest {
             return Ok(None);
         }

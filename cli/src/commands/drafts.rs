@@ -7,14 +7,15 @@ use crate::help::online;
 use crate::output::{Output, lines, note};
 use crate::review::hints;
 use crate::review::writing::{cleared_or_refused, note_passed};
-use crate::subjects::producers::EarlierLatest;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_effect};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, SubjectResolver, no_effect};
 use crate::terminal::Terminal;
 use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
 use registrar_client::{RegistryClient, Transport};
+use registrar_explain::hazards::encryption_note;
 use registrar_explain::judge::Approvals;
+use registrar_schema_files::Project;
 use registrar_schema_files::registered::cause_first;
 use registrar_schema_files::review::{Outcome, Request, Review, SchemaReport, SubjectState};
 use serde_json::{Value, json};
@@ -91,36 +92,35 @@ impl Drafts {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let output = self.server.output;
-        let resolver = self.project.resolver(&client)?;
+        let project = self.project.project()?;
+        let resolver = SubjectResolver::new(&client, &project);
 
         match self.command {
             DraftsCommand::List { subject: None, prefix } => list_all(&client, resolver.prefix(prefix), output).await,
             DraftsCommand::List { subject: Some(subject), .. } => {
                 let columns = [("DRAFT", "draft"), ("TYPE", "schemaType"), ("AUTHOR", "createdBy"), ("CREATED", "ts")];
-                output.rows(
-                    &client.extension(drafts::list(resolver.subject(&subject, Intent::Read).await?)).await?,
-                    columns,
-                )
+                output.rows(&client.extension(drafts::list(resolver.subject(&subject).await?)).await?, columns)
             }
             DraftsCommand::Create { subject, schema, accept } => {
-                let (subject, body, mut schema) =
-                    schema.request(&client, &self.project, &subject, Intent::SendFile).await?;
+                let (subject, body, mut schema) = schema.request(&client, &self.project, &subject).await?;
                 let outcome = Box::pin(schema.judge(false, &accept.approvals())).await?.outcome;
-                let call = cleared_or_refused(&outcome, output)?.proposal(&subject, body);
+                let call =
+                    cleared_or_refused(&outcome, output)?.proposal(&subject, schema.judged_body().unwrap_or(body));
                 let draft = client.extension(call).await.map_err(cause_first)?;
                 note_passed(&outcome.report, []);
                 output.members(&draft)
             }
             DraftsCommand::Get(DraftName { subject, draft }) => {
-                let subject = resolver.subject(&subject, Intent::Read).await?;
-                show_draft(&client, &subject, draft, output).await
+                let subject = resolver.subject(&subject).await?;
+                show_draft(&client, &project, &subject, draft, output).await
             }
             DraftsCommand::Approve { name, normalize, accept, force } => {
-                let subject = resolver.subject(&name.subject, Intent::Change).await?;
-                approve_draft(&client, &subject, name.draft, normalize, accept.approvals_with(force), output).await
+                let subject = resolver.writing().literal(&name.subject)?;
+                approve_draft(&client, &project, &subject, name.draft, normalize, accept.approvals_with(force), output)
+                    .await
             }
             DraftsCommand::Discard { name: DraftName { subject, draft }, alias } => {
-                let subject = resolver.subject(&subject, Intent::Change).await?;
+                let subject = resolver.managing().literal(&subject)?;
                 alias.check(&client, &subject).await?;
                 client.extension(drafts::discard(&subject, draft)).await?;
                 output.show(&json!({"subject": subject, "draft": draft}), &format!("discarded: draft {draft}"))
@@ -148,9 +148,15 @@ async fn list_all(client: &RegistryClient, prefix: Option<String>, output: Outpu
 }
 
 /// Prints a draft with its schema, and what registering it would break.
-async fn show_draft(client: &RegistryClient, subject: &SubjectName, draft: u32, output: Output) -> Result<(), Failure> {
+async fn show_draft(
+    client: &RegistryClient,
+    project: &Project,
+    subject: &SubjectName,
+    draft: u32,
+    output: Output,
+) -> Result<(), Failure> {
     let mut json = to_json(&client.extension(drafts::get(subject, draft)).await?)?;
-    let report = explain_draft(client, subject.as_str(), &json).await.map(Some);
+    let report = explain_draft(client, project, subject.as_str(), &json).await.map(Some);
     let report = hints::or_noted("what the draft would break", report);
 
     let schema = lines(json["schema"].as_str().unwrap_or_default().lines());
@@ -170,6 +176,7 @@ async fn show_draft(client: &RegistryClient, subject: &SubjectName, draft: u32, 
 /// Judges and registers a draft, and prints the new version with its warnings.
 async fn approve_draft(
     client: &RegistryClient,
+    project: &Project,
     subject: &SubjectName,
     draft_number: u32,
     normalize: bool,
@@ -177,15 +184,14 @@ async fn approve_draft(
     output: Output,
 ) -> Result<(), Failure> {
     let draft = to_json(&client.extension(drafts::get(subject, draft_number)).await?)?;
-    let outcome = judge_draft(client, request_of(subject.as_str(), &draft, normalize), approvals).await?;
+    let outcome = judge_draft(client, project, request_of(subject.as_str(), &draft, normalize), approvals).await?;
     let cleared = cleared_or_refused(&outcome, output)?;
 
-    let earlier_latest = EarlierLatest::read(client, subject.as_str()).await;
     let version =
         client.extension(cleared.draft_approval(subject.as_str(), draft_number).flag("normalize", normalize)).await?;
 
     note_passed(&outcome.report, version.warnings.iter().map(AsRef::as_ref));
-    if let Some(line) = earlier_latest.compare(client).await.note {
+    if let Some(line) = encryption_note(&outcome.newly_encrypted) {
         note(&line);
     }
     if let Some(number) = version.version {
@@ -198,14 +204,24 @@ fn request_of<'a>(subject: &'a str, draft: &'a Value, normalize: bool) -> Reques
     Request { subject, label: format!("draft {}", draft["draft"]), body: draft, normalize }
 }
 
-async fn judge_draft(client: &RegistryClient, draft: Request<'_>, approvals: Approvals) -> Result<Outcome, Failure> {
+async fn judge_draft(
+    client: &RegistryClient,
+    project: &Project,
+    draft: Request<'_>,
+    approvals: Approvals,
+) -> Result<Outcome, Failure> {
     let state = SubjectState::read(client, draft.subject).await;
-    Box::pin(draft.decide(client, &state, &Review { approvals, ..Review::new(&Terminal::Normal) })).await
+    Box::pin(draft.decide(client, &state, &Review { approvals, ..Review::new(&Terminal::Normal) }, project)).await
 }
 
 /// Finds what a draft would break in its subject, and who is affected.
-async fn explain_draft(client: &RegistryClient, subject: &str, draft: &Value) -> Result<SchemaReport, Failure> {
+async fn explain_draft(
+    client: &RegistryClient,
+    project: &Project,
+    subject: &str,
+    draft: &Value,
+) -> Result<SchemaReport, Failure> {
     let request = request_of(subject, draft, false);
     let affected = hints::affected_by(client, subject, &request.linked(client).await?).await;
-    Ok(SchemaReport { affected, ..judge_draft(client, request, Approvals::default()).await?.report })
+    Ok(SchemaReport { affected, ..judge_draft(client, project, request, Approvals::default()).await?.report })
 }

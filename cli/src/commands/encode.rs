@@ -5,7 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::messages::buffers::{InputBuffer, OutputBuffer};
 use crate::messages::progress::{MessageFlags, Progress, in_one_loop, refused};
-use crate::messages::schemas::{FetchedSchema, SchemaFlags};
+use crate::messages::schemas::{FetchedSchema, Lookup, SchemaFlags};
 use crate::output::{Output, note};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -71,7 +71,7 @@ impl Encode {
         }
 
         let client = self.server.open().await?;
-        self.schema.resolve(&client).await?;
+        self.schema.resolve(&client, Lookup::Exact).await?;
         let mut schema = self.schema.fetch(&client, self.schema.key(None)).await?;
 
         for field in &self.group {

@@ -5,7 +5,7 @@ use crate::failure::Failure;
 use crate::help::online;
 use crate::output::lines;
 use crate::review::hints;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
+use crate::subjects::{ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::{Whole, calls};
 use registrar_formats::json_text::indented;
@@ -43,7 +43,7 @@ impl Get {
         let resolver = self.project.resolver(&client)?;
         let (subject, version) = match &self.subject {
             Some(name) => {
-                let (subject, version) = resolver.versioned(name, self.version, Intent::Read).await?;
+                let (subject, version) = resolver.versioned(name, self.version).await?;
                 (Some(subject), version)
             }
             None if self.id.is_some() => (resolver.scope(), None),

@@ -6,7 +6,7 @@ use crate::flags::AcceptFlag;
 use crate::help::online;
 use crate::output::{note, write_out};
 use crate::review::writing::{cleared_or_refused, note_passed};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
+use crate::subjects::{ProjectFlags, SubjectArgument};
 use crate::terminal::Terminal;
 use clap::{Args, ValueEnum};
 use registrar_api::{RegisterSchemaResponse, SchemaString};
@@ -126,7 +126,7 @@ impl Infer {
         let (schema, client) = match &self.extend {
             Some(subject) => {
                 let client = self.server.open().await?;
-                let subject = self.project.resolver(&client)?.subject(subject, Intent::Read).await?;
+                let subject = self.project.resolver(&client)?.subject(subject).await?;
                 (self.extended(&client, subject.as_str()).await?, Some(client))
             }
             None => (self.inferred()?, None),
@@ -144,12 +144,12 @@ impl Infer {
         }
 
         let client = if let Some(client) = client { client } else { self.server.open().await? };
-        let resolver = self.project.resolver(&client)?;
+        let resolver = self.project.resolver(&client)?.writing();
         // `--extend` accepts SUBJECT@VERSION, and that suffix must not become a part of the name.
         let subject = if self.extend.as_ref() == Some(subject) {
-            resolver.versioned(subject, None, Intent::Change).await?.0
+            resolver.versioned(subject, None).await?.0
         } else {
-            resolver.subject(subject, Intent::Change).await?
+            resolver.literal(subject)?
         };
         self.register(&client, subject.as_str(), body).await
     }
@@ -252,10 +252,10 @@ impl Infer {
         let state = SubjectState::read(client, subject).await;
         let review = Review { approvals: self.accept.approvals(), ..Review::new(&Terminal::Normal) };
         let request = Request { subject, label: "the inferred schema".to_owned(), body, normalize: false };
-        let outcome = Box::pin(request.decide(client, &state, &review)).await?;
+        let outcome = Box::pin(request.decide(client, &state, &review, &self.project.project()?)).await?;
         let cleared = cleared_or_refused(&outcome, self.server.output)?;
 
-        let compared = state.latest_number().filter(|_| cleared.is_forced());
+        let compared = state.latest_number().filter(|_| cleared.skips_checks());
         let call = cleared.registration(subject, body.clone()).with_each("ifLatest", compared);
         let registered = client.call(call.whole()).await?.typed;
         note_passed(&outcome.report, []);

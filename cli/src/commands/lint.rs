@@ -42,13 +42,13 @@ impl Lint {
     /// reports.
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
         self.history.take_leading_subject();
-        let lint =
-            LintOptions { allowed_rules: self.allow, ignored_paths: self.ignore, baseline: self.history.baseline() };
+        let lint = LintOptions { allowed_rules: self.allow, ignored_paths: self.ignore };
         let review = Review {
             level: self.level,
             policy: self.lenient.then_some(Policy::Lenient),
             approvals: self.accept.approvals(),
             lint: Some(lint),
+            baseline: self.history.baseline(),
             effort: Effort::Problems,
             ..Review::new(self.report.reporter())
         };

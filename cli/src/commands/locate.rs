@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::values::{name, pair};
 use crate::help::online;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
+use crate::subjects::{ProjectFlags, SubjectArgument};
 use clap::Args;
 use registrar_client::{Transport, calls};
 
@@ -39,7 +39,11 @@ impl Locate {
         let output = self.server.output;
         let subject_column = ("SUBJECT", "subject");
         let version_column = ("VERSION", "version");
-        let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), Intent::Read).await?;
+        let resolver = self.project.resolver(&client)?;
+        let subject = match &self.subject {
+            Some(given) => Some(resolver.subject(given).await?),
+            None => resolver.scope(),
+        };
 
         let subject = if self.guid.is_some() { None } else { subject };
         match (self.id, subject) {

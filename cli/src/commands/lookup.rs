@@ -1,9 +1,8 @@
 //! `registrar lookup`: finds the id and version of a schema in a subject.
 
 use crate::failure::Failure;
-use crate::flags::Submission;
+use crate::flags::{Route, Submission};
 use crate::help::online;
-use crate::subjects::Intent;
 use clap::Args;
 
 #[derive(Debug, Args)]
@@ -15,6 +14,6 @@ pub(crate) struct Lookup {
 
 impl Lookup {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        self.submission.send(Intent::CompareFile, async |schema, normalize, _| schema.look_up(normalize).await).await
+        self.submission.send(Route::LookUp, async |schema, normalize, _| schema.look_up(normalize).await).await
     }
 }

@@ -5,6 +5,7 @@ use crate::flags::ScopeFlags;
 use crate::help::online;
 use clap::Args;
 use registrar_client::calls::Setting;
+use registrar_explain::judge::Approvals;
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -24,6 +25,6 @@ pub(crate) struct Mode {
 impl Mode {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let change = self.set.map(|mode| json!({"mode": mode.to_uppercase()}));
-        self.scope.change_and_show(Setting::Mode, change, self.force).await
+        self.scope.change_and_show(Setting::Mode, change, self.force, &Approvals::default()).await
     }
 }

@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{lines, note, table};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectResolver, VersionName, parse_version};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectResolver, VersionName, parse_version};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{RegistryClient, calls};
@@ -100,7 +100,7 @@ async fn expand_patterns(
 ) -> Result<Vec<(String, VersionName)>, Failure> {
     let mut subject_versions = Vec::new();
     for (subject, version) in arguments {
-        let (subject, _) = resolver.versioned(subject, Some(*version), Intent::Read).await?;
+        let (subject, _) = resolver.versioned(subject, Some(*version)).await?;
         let glob = SubjectGlob(subject.to_string());
         if !glob.0.contains('*') {
             subject_versions.push((glob.0, *version));

@@ -6,10 +6,10 @@ use crate::help::online;
 use crate::output::Output;
 use crate::review::report::{ReportFlags, print_lines};
 use crate::sources::{ExcludeFlag, SourceFlags};
-use crate::subjects::{Intent, SubjectResolver};
+use crate::subjects::SubjectResolver;
 use clap::Args;
 use registrar_client::{RegistryClient, Reporter};
-use registrar_schema_files::push::{self, PushOptions, Step, StepCounts};
+use registrar_schema_files::push::{self, Coverage, PushOptions, Step, StepCounts};
 use registrar_schema_files::{FileSearch, Project};
 use serde_json::json;
 use std::path::PathBuf;
@@ -47,7 +47,7 @@ impl Push {
         paths.iter().try_for_each(|path| search.project.check_covers(path))?;
 
         let client = self.sources.server.open().await?.uncounted().with_reference_cache();
-        adopt_chosen_context(&client, &mut search.project)?;
+        adopt_url_context(&client, &mut search.project)?;
 
         let output = self.sources.server.output;
         let options = self.options();
@@ -57,8 +57,11 @@ impl Push {
         push.warn_of_files_named_like_subjects(&search.project);
 
         let mut plan = push.plan().await?;
+        let is_whole_project = self.exclusions.exclude.is_empty() && search.reads_whole_project(&paths);
+        let coverage = if is_whole_project { Coverage::WholeProject } else { Coverage::Part };
+        Box::pin(push.survey(&mut plan, &search, coverage)).await?;
         push.dry_run(&mut plan).await?;
-        self.warn_of_risks(&push, plan.steps(), &search, &paths).await?;
+        Self::warn_of_risks(&push, plan.steps(), &search, coverage).await?;
         plan.merge_causes();
         let fileless_subjects = self.note_omissions(&push, &search).await?;
 
@@ -89,14 +92,12 @@ impl Push {
     /// Warns of the risks of a planned push: encryption rules that are not in force, that select no field or whose KEK
     /// is missing, and new subjects in a named context whose name exists in the default context too.
     async fn warn_of_risks(
-        &self,
         push: &push::Push<'_>,
         plan: &[Step],
         search: &FileSearch,
-        paths: &[PathBuf],
+        coverage: Coverage,
     ) -> Result<(), Failure> {
-        let is_whole_project = self.exclusions.exclude.is_empty() && search.reads_whole_project(paths);
-        Box::pin(push.review_encryption(plan, &search.project, is_whole_project)).await?;
+        Box::pin(push.review_encryption(plan, coverage)).await?;
         push.warn_of_missing_keks(plan).await;
 
         // An environment has topics of its own, so its records carry no ids of the default context.
@@ -193,14 +194,12 @@ impl Push {
     }
 }
 
-/// Makes the project use the schema context that `--env` or the URL names, unless `registrar.toml` gives it one. If the
-/// URL's context differs from the project's, this warns or fails.
-fn adopt_chosen_context(client: &RegistryClient, project: &mut Project) -> Result<(), Failure> {
-    let resolver = SubjectResolver::new(client, project);
-    resolver.check_target(Intent::SendFile)?;
-    resolver.warn_of_other_url_context();
-    if let Some(context) = resolver.chosen() {
-        project.set_default_context(context.clone());
+/// Keeps the push within the context that the URL names, which must agree with `--env` and the project.
+fn adopt_url_context(client: &RegistryClient, project: &mut Project) -> Result<(), Failure> {
+    SubjectResolver::new(client, project).writing().checked_scope()?;
+    match client.url_context() {
+        Some(context) => project.choose_context(context),
+        None => client.keep_to_default_context(),
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{Output, note};
 use crate::review::hints;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use clap::Args;
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::affected::referring_versions;
@@ -42,8 +42,7 @@ pub(crate) struct Referrers {
 impl Referrers {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let (subject, version) =
-            self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Read).await?;
+        let (subject, version) = self.project.resolver(&client)?.versioned(&self.subject, self.version).await?;
         if self.importers {
             return self.print_importers(&client, &subject, version).await;
         }

@@ -1,11 +1,10 @@
 //! `registrar register`: registers a schema under a subject.
 
 use crate::failure::{Exit, Failure};
-use crate::flags::{AcceptFlag, Submission};
+use crate::flags::{AcceptFlag, Route, Submission};
 use crate::help::online;
 use crate::review::hints::or_noted;
 use crate::review::writing::{cleared_or_refused, note_passed};
-use crate::subjects::Intent;
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::Reporter;
@@ -27,7 +26,7 @@ pub(crate) struct Register {
 impl Register {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let approvals = self.accept.approvals_with(self.force);
-        let sent = self.submission.send(Intent::SendFile, async |schema, normalize, output| {
+        let sent = self.submission.send(Route::Register, async |schema, normalize, output| {
             let mut judged = Box::pin(schema.judge(normalize, &approvals)).await?;
             let refused_imports = judged.refused_imports(Style::of(&Terminal::Normal));
             if !refused_imports.is_empty() {

@@ -106,7 +106,7 @@ impl Rules {
     /// Lists, adds, changes or deletes content rules. After a rule is stored, it says which subjects the rule covers.
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let resolver = self.project.resolver(&client)?;
+        let resolver = self.project.resolver(&client)?.writing();
         let context = self.resolve_scope(&resolver)?;
 
         let output = self.server.output;
@@ -161,7 +161,7 @@ impl Rules {
     fn resolve_scope(&mut self, resolver: &SubjectResolver<'_>) -> Result<Option<String>, Failure> {
         if matches!(self.command, RulesCommand::Add { .. } | RulesCommand::Set { .. } | RulesCommand::Delete { .. }) {
             // The registry prefers the context of the URL, so it would change the rules of that one.
-            resolver.refuse_other_url_context()?;
+            resolver.checked_scope()?;
         }
         if let RulesCommand::Add { rule, .. } | RulesCommand::Set { rule, .. } = &mut self.command {
             rule.resolve_subjects(resolver);

@@ -2,15 +2,18 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::flags::AliasFlag;
+use crate::flags::{AcceptFlag, AliasFlag};
 use crate::help::online;
 use crate::output::note;
 use crate::review::hints;
-use crate::subjects::producers::{self, EarlierLatest};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
+use crate::review::writing::clear_exposures;
+use crate::subjects::producers;
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use clap::Args;
+use registrar_api::VersionState;
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::affected;
+use registrar_explain::exposure::LatestChange;
 use registrar_model::Subject;
 
 #[derive(Debug, Args)]
@@ -27,6 +30,8 @@ pub(crate) struct State {
     #[command(flatten)]
     alias: AliasFlag,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
@@ -37,8 +42,9 @@ impl State {
     /// latest, so it also reports what that does to the subject's producers.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let intent = if self.set.is_some() { Intent::Change } else { Intent::Read };
-        let (subject, version) = self.project.resolver(&client)?.versioned(&self.subject, self.version, intent).await?;
+        let resolver = self.project.resolver(&client)?;
+        let resolver = if self.set.is_some() { resolver.managing() } else { resolver };
+        let (subject, version) = resolver.versioned(&self.subject, self.version).await?;
         if self.set.is_some() && version.is_none() {
             return Err(Exit::Usage.because("--set needs --version, or SUBJECT@VERSION"));
         }
@@ -49,25 +55,14 @@ impl State {
             self.alias.check(&client, &subject).await?;
         }
 
-        if let Some(new_state) = &self.set
-            && let Ok(current) = client.extension(calls::state(&subject, version)).await
-            && current.state.eq_ignore_ascii_case(new_state)
-        {
-            note(&format!("nothing changes, because version {} is {new_state} already", current.version));
+        let mut state = subject.or_suggest(&client, client.extension(calls::state(&subject, version)).await).await?;
+        if let Some(new_state) = &self.set {
+            let change = Box::pin(predict(&client, &subject, &state, new_state)).await?;
+            clear_exposures(&change.exposures, &self.accept.approvals(), self.server.output)?;
+            state = client.extension(calls::set_state(&subject, state.version, &new_state.to_uppercase())).await?;
+            producers::report(&change);
         }
 
-        let (call, earlier_latest) = match &self.set {
-            Some(state) => {
-                let earlier_latest = EarlierLatest::read(&client, subject.as_str()).await;
-                (calls::set_state(&subject, version, &state.to_uppercase()), Some(earlier_latest))
-            }
-            None => (calls::state(&subject, version), None),
-        };
-        let state = subject.or_suggest(&client, client.extension(call).await).await?;
-
-        if let Some(earlier_latest) = earlier_latest {
-            producers::report(&earlier_latest.compare(&client).await);
-        }
         if !state.state.eq_ignore_ascii_case("enabled") && self.set.is_some() {
             note_importers(&client, &state.subject, state.version, disables).await;
         }
@@ -79,6 +74,20 @@ impl State {
         }
         self.server.output.members(&state)
     }
+}
+
+/// Predicts what happens to encryption if the version in the `current` state gets `new_state`.
+async fn predict(
+    client: &RegistryClient,
+    subject: &SubjectName,
+    current: &VersionState<'_>,
+    new_state: &str,
+) -> Result<LatestChange, Failure> {
+    if current.state.eq_ignore_ascii_case(new_state) {
+        note(&format!("nothing changes, because version {} is {new_state} already", current.version));
+        return Ok(LatestChange::default());
+    }
+    LatestChange::by_state(client, &Subject::parse(subject.as_str()), current.version, new_state).await
 }
 
 /// Says how many subjects import a version that has been deprecated or disabled, and what that means for them.

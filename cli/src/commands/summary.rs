@@ -3,7 +3,7 @@
 use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
+use crate::subjects::{ProjectFlags, SubjectArgument};
 use clap::Args;
 use registrar_client::calls;
 
@@ -24,7 +24,7 @@ pub(crate) struct Summary {
 impl Summary {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?;
+        let subject = self.project.resolver(&client)?.subject(&self.subject).await?;
         let call = calls::summary(&subject).flag("deleted", self.deleted);
         self.server.output.members(&subject.or_suggest(&client, client.extension(call).await).await?)
     }

@@ -7,7 +7,7 @@ use crate::flags::values::pair;
 use crate::help::online;
 use crate::output::{facts, note};
 use crate::review::writing::{cleared_or_refused, note_passed};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectResolver, VersionName};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{RegistryClient, Transport, calls};
@@ -48,8 +48,9 @@ impl Tag {
     /// Judges and registers a copy of a version with tags added or removed.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
+        let project = self.project.project()?;
         let (subject, version) =
-            self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
+            SubjectResolver::new(&client, &project).writing().versioned(&self.subject, self.version).await?;
         let name = subject.to_string();
         let old = client.call_uncounted(calls::version(&subject, version.unwrap_or_default()).whole()).await;
         let old = subject.or_suggest(&client, old).await?;
@@ -61,7 +62,7 @@ impl Tag {
         let state = SubjectState::read(&client, &name).await;
         let review = Review { approvals: self.accept.approvals(), ..Review::new(&Terminal::Normal) };
         let request = Request { subject: &name, label, body: &copy, normalize: false };
-        let mut outcome = Box::pin(request.decide(&client, &state, &review)).await?;
+        let mut outcome = Box::pin(request.decide(&client, &state, &review, &project)).await?;
         // With `--remove`, a dropped tag is intended.
         if !self.remove.is_empty() {
             outcome.report.warnings.retain(|warning| warning.kind != HazardKind::TagDropped.name());
@@ -69,7 +70,7 @@ impl Tag {
         let cleared = cleared_or_refused(&outcome, self.server.output)?;
 
         let body = json!({"tagsToAdd": self.tag_entries(&self.add), "tagsToRemove": self.tag_entries(&self.remove)});
-        let compared = state.latest_number().filter(|_| cleared.is_forced());
+        let compared = state.latest_number().filter(|_| cleared.skips_checks());
         let call = cleared.tagging(&name, old.typed.version, body).with_each("ifLatest", compared);
         let new = client.call(call.whole()).await?.json;
 

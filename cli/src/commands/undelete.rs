@@ -2,17 +2,20 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
+use crate::flags::AcceptFlag;
 use crate::help::online;
 use crate::output::{note, plain};
 use crate::review::hints;
-use crate::review::writing::why_refused;
-use crate::subjects::producers::{self, EarlierLatest};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName};
+use crate::review::writing::{clear_exposures, why_refused};
+use crate::subjects::producers;
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_api::VersionState;
 use registrar_client::calls;
 use registrar_client::{RegistryClient, Transport, UndeleteStopped, deleted_with_subject, undelete_versions};
+use registrar_explain::exposure::LatestChange;
+use registrar_model::Subject;
 use registrar_schema_files::review::explain_undelete;
 use serde_json::json;
 
@@ -31,6 +34,8 @@ pub(crate) struct Undelete {
     #[arg(long)]
     force: bool,
     #[command(flatten)]
+    accept: AcceptFlag,
+    #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
@@ -41,7 +46,7 @@ impl Undelete {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
-            self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
+            self.project.resolver(&client)?.managing().versioned(&self.subject, self.version).await?;
         let summary_call = deleted_with_subject(subject.as_str());
 
         match version {
@@ -49,14 +54,14 @@ impl Undelete {
             Some(VersionName::Number(version)) => {
                 let was_live =
                     client.call(summary_call).await.is_ok_and(|response| response.versions.contains(&version.get()));
-                let earlier_latest = EarlierLatest::read(&client, subject.as_str()).await;
+                let change = self.clear(&client, &subject, &[version.get()]).await?;
 
                 let call =
                     calls::undelete(&subject, version).flag("force", self.force).read_as::<VersionState<'static>>();
                 let state =
                     Self::explain_failure(&client, &subject, version.get(), client.extension(call).await).await?;
 
-                producers::report(&earlier_latest.compare(&client).await);
+                producers::report(&change);
                 if was_live {
                     note(&format!(
                         "nothing changes, because version {version} is not deleted; `registrar state` enables a disabled one"
@@ -84,6 +89,7 @@ impl Undelete {
             return Err(Exit::Usage.because(format!("{subject} is not deleted as a whole, so {NEEDS_NUMBER}")));
         }
 
+        let mut change = self.clear(client, subject, versions).await?;
         if let Err(UndeleteStopped { version, left, error }) =
             undelete_versions(client, subject.as_str(), versions, self.force).await
         {
@@ -91,14 +97,26 @@ impl Undelete {
             return failed
                 .map_err(|why| why.kind.because(format!("{why}; still deleted: version {}", plain(&json!(left)))));
         }
-        // Meanwhile, a producer may have registered its schema without the rules.
-        if let Some(newest) = versions.iter().max() {
-            let earlier = EarlierLatest::read_version(client, subject.as_str(), &newest.to_string()).await;
-            producers::report(&earlier.compare(client).await);
+        if let Some(&newest) = versions.iter().max() {
+            let warning = Box::pin(LatestChange::since(client, &Subject::parse(subject.as_str()), newest)).await;
+            change.warning = change.warning.or(hints::or_noted(producers::ENCRYPTION, warning));
         }
+        producers::report(&change);
 
         let text = format!("undeleted: {subject}, version {}", plain(&json!(versions)));
         self.server.output.show(&json!({"subject": subject, "versions": versions}), &text)
+    }
+
+    /// Predicts what the return of `versions` does to encryption, and fails if that is an exposure without approval.
+    async fn clear(
+        &self,
+        client: &RegistryClient,
+        subject: &SubjectName,
+        versions: &[u32],
+    ) -> Result<LatestChange, Failure> {
+        let change = Box::pin(LatestChange::by_undelete(client, &Subject::parse(subject.as_str()), versions)).await?;
+        clear_exposures(&change.exposures, &self.accept.approvals(), self.server.output)?;
+        Ok(change)
     }
 
     async fn explain_failure<T>(

@@ -5,7 +5,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{date_time, note, plain, table};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName};
 use clap::Args;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use registrar_api::{SubjectUsage, VersionUsage};
@@ -46,7 +46,7 @@ pub(crate) struct Unused {
 impl Usage {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?;
+        let subject = self.project.resolver(&client)?.subject(&self.subject).await?;
         let usage = whole_usage(&client, &subject, None).await.map_err(explain_missing_usage)?;
 
         let mut rows = vec![["VERSION", "ID", "STATE", "LAST FETCHED", "BY"].map(String::from)];

@@ -7,12 +7,12 @@ use crate::help::online;
 use crate::output::{Output, lines};
 use crate::review::report::style_within;
 use crate::review::writing::passed_lines;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
+use crate::subjects::{ProjectFlags, SubjectArgument, no_effect};
+use crate::terminal::Terminal;
 use crate::views::to_json;
 use clap::Args;
 use registrar_api::{ErrorCode, Validation};
 use registrar_client::calls::rules;
-use registrar_explain::judge::Cleared;
 use registrar_schema_files::registered::cause_first;
 use registrar_schema_files::review::{Outcome, SchemaReport};
 use serde_json::json;
@@ -40,17 +40,20 @@ impl Validate {
     /// of a new version, to the result of the registry's dry run.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let (subject, mut body, mut schema) =
-            self.schema.request(&client, &self.project, &self.subject, Intent::PredictWrite).await?;
+        let (subject, body, mut schema) = self.schema.request(&client, &self.project, &self.subject).await?;
         let dry_run =
             async |body| client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await;
 
+        // It fails for a registry without dry runs, before any report is made.
         let mut result = dry_run(body.clone()).await?;
-        let Outcome { report, cleared, .. } =
-            Box::pin(schema.judge(self.normalize, &self.accept.approvals())).await?.outcome;
-        if cleared.is_some_and(Cleared::is_forced) {
-            body["pending"] = json!({"force": true});
-            result = dry_run(body).await?;
+        let outcome = Box::pin(schema.judge(self.normalize, &self.accept.approvals())).await?.outcome;
+        outcome.report_standing_exposures(&Terminal::Normal);
+        let Outcome { report, cleared, .. } = outcome;
+
+        let mut judged = schema.judged_body().unwrap_or_else(|| body.clone());
+        if let Some(cleared) = cleared.filter(|cleared| cleared.skips_checks() || judged != body) {
+            judged["pending"] = json!({"force": cleared.is_forced(), "allowPlain": cleared.allows_plain()});
+            result = dry_run(judged).await?;
         }
         result.is_valid &= cleared.is_some();
 

@@ -3,7 +3,7 @@
 use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
+use crate::subjects::{ProjectFlags, SubjectArgument};
 use clap::Args;
 use registrar_client::{Transport, calls};
 use serde_json::json;
@@ -29,7 +29,7 @@ pub(crate) struct Versions {
 impl Versions {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?;
+        let subject = self.project.resolver(&client)?.subject(&self.subject).await?;
         let call = calls::versions(&subject).with("deleted", self.deleted);
         let output = self.server.output;
         let numbers = subject.or_suggest(&client, client.list(call).await).await?;

@@ -4,7 +4,7 @@ use crate::client::ClientFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{Output, lines, note};
-use crate::subjects::{Intent, ProjectFlags};
+use crate::subjects::ProjectFlags;
 use clap::Args;
 use http::StatusCode;
 use registrar_api::{Change, Changes};
@@ -64,7 +64,7 @@ impl Watch {
             self.patterns.push("*".to_owned());
         }
         for pattern in &self.patterns {
-            let subject = resolver.subject(&pattern.parse()?, Intent::Read).await?;
+            let subject = resolver.subject(&pattern.parse()?).await?;
             self.subjects.push(SubjectPattern::parse(subject.as_str())?);
         }
 

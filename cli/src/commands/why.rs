@@ -12,7 +12,7 @@ use crate::terminal::Terminal;
 use clap::Args;
 use registrar_api::{Refusals, RefusedRequest};
 use registrar_client::{RegistryClient, calls};
-use registrar_explain::hazards::encryption_reminder;
+use registrar_explain::exposure::encryption_reminder;
 use registrar_explain::missing::{FailedLookup, refused_imports};
 use registrar_model::{SchemaType, Subject};
 use registrar_schema_files::review::{Review, SchemaReport, Style};

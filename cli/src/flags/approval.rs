@@ -1,4 +1,4 @@
-//! The flag `--accept`, which every command has that judges a schema change.
+//! The flag `--accept`, which every command has that judges a write.
 
 use clap::Args;
 use registrar_explain::judge::{Approvals, Force};

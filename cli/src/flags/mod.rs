@@ -15,5 +15,5 @@ pub(crate) use approval::AcceptFlag;
 pub(crate) use deletion::KeyDeletion;
 pub(crate) use schema_file::SchemaFile;
 pub(crate) use scope::{ScopeFlags, level_parser};
-pub(crate) use submission::Submission;
+pub(crate) use submission::{Route, Submission};
 pub(crate) use workers::WorkerFlags;

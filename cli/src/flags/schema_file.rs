@@ -2,7 +2,7 @@
 
 use crate::failure::Failure;
 use crate::sources::type_parser;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectResolver, no_effect, parse_reference};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectResolver, no_effect, parse_reference};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::RegistryClient;
@@ -35,10 +35,9 @@ impl SchemaFile {
         client: &'a RegistryClient,
         project: &ProjectFlags,
         subject: &SubjectArgument,
-        intent: Intent,
     ) -> Result<(String, Value, Submission<'a>), Failure> {
         let project = Project::find(None, &self.file, project.environment.as_deref())?;
-        let subject = SubjectResolver::new(client, &project).subject(subject, intent).await?.to_string();
+        let subject = SubjectResolver::new(client, &project).writing().literal(subject)?.to_string();
         no_effect::note_if_mistaken(client, &subject, "the schema is compared with nothing").await;
 
         let search = FileSearch { language: self.language, include: self.include, project };

@@ -6,16 +6,19 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::output::{alert, note, note_warnings};
 use crate::review::hints::or_noted;
-use crate::subjects::encryption::{EarlierEncryption, RulesBeforeAlias};
+use crate::review::writing::clear_exposures;
+use crate::subjects::encryption::EarlierEncryption;
 use crate::subjects::import_switch::EarlierSubjects;
 use crate::subjects::producers::EarlierContracts;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, freeze, no_effect, reach};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, freeze, no_effect, reach};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_api::ConfigUpdateRequest;
 use registrar_client::calls::{self, Setting};
 use registrar_client::coverage::ContextSetting;
 use registrar_client::{RegistryClient, Transport, view};
+use registrar_explain::exposure::by_configuration;
+use registrar_explain::judge::Approvals;
 use registrar_model::{Level, Subject};
 use registrar_schema_files::registered::is_denied_or_missing;
 use registrar_schema_files::review::find_level_violation;
@@ -43,17 +46,27 @@ impl ScopeFlags {
         setting: Setting,
         change: Option<Value>,
         force: bool,
+        approvals: &Approvals,
     ) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let change = change.as_ref();
         let is_write = self.reset || change.is_some();
-        let intent = if is_write { Intent::Change } else { Intent::Read };
-        let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), intent).await?;
+        let resolver = self.project.resolver(&client)?;
+        let subject = match &self.subject {
+            Some(given) if is_write => Some(resolver.managing().literal(given)?),
+            Some(given) => Some(resolver.subject(given).await?),
+            None if is_write => resolver.managing().checked_scope()?,
+            None => resolver.scope(),
+        };
         let scope = Subject::parse(subject.as_ref().map_or("", SubjectName::as_str));
 
         // This switch to IMPORT can delete subjects, so list them first, to name the deleted ones afterwards.
         let clears_all_contexts = change.is_some_and(sets_import_mode) && !force && is_default_context(&scope);
         let earlier_subjects = if clears_all_contexts { Some(EarlierSubjects::read(&client).await) } else { None };
+        if is_write && setting == Setting::Config {
+            let exposures = Box::pin(by_configuration(&client, &scope, change.and_then(Value::as_object))).await?;
+            clear_exposures(&exposures, approvals, self.server.output)?;
+        }
         if is_write {
             Box::pin(self.apply_change(&client, setting, &scope, change, force)).await?;
         }
@@ -89,8 +102,6 @@ impl ScopeFlags {
             None
         };
 
-        let before_alias = Box::pin(RulesBeforeAlias::read(client, scope, change)).await;
-
         let mut listed_subjects = None;
         if self.reset {
             client.call(calls::reset(setting, &scope_name)).await?;
@@ -101,9 +112,6 @@ impl ScopeFlags {
                 contracts.report(client).await;
                 listed_subjects = Some(contracts.listed);
             }
-        }
-        if let Some(before_alias) = before_alias {
-            Box::pin(before_alias.report(client, scope)).await;
         }
         if let Some(encryption) = encryption {
             Box::pin(encryption.report(client, scope, listed_subjects)).await;

@@ -4,7 +4,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::{Output, facts, note};
 use crate::review::hints;
 use crate::sources::SourceFlags;
-use crate::subjects::{Intent, SubjectArgument, SubjectResolver, no_effect, parse_reference};
+use crate::subjects::{SubjectArgument, SubjectResolver, no_effect, parse_reference};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::RegistryClient;
@@ -37,6 +37,13 @@ pub(crate) struct Submission {
     sources: SourceFlags,
 }
 
+/// The request that sends a schema file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Route {
+    Register,
+    LookUp,
+}
+
 impl Submission {
     /// Runs `register` or `lookup`: it reads the schema file, sends it, and prints the id, version and guid. A failed
     /// lookup is explained.
@@ -44,7 +51,7 @@ impl Submission {
     /// `send_request` gets the schema, the value of `--normalize` and the output format, and returns the response.
     pub(crate) async fn send(
         self,
-        intent: Intent,
+        route: Route,
         send_request: impl AsyncFnOnce(&mut push::Submission<'_>, bool, Output) -> Result<Value, Failure>,
     ) -> Result<(), Failure> {
         let (Some(subject), Some(file)) = (self.subject.or(self.subject_flag), self.file.or(self.file_flag)) else {
@@ -53,7 +60,11 @@ impl Submission {
 
         let search = self.sources.search(Some(&file), &[])?;
         let client = self.sources.server.open().await?;
-        let subject = SubjectResolver::new(&client, &search.project).subject(&subject, intent).await?.to_string();
+        let resolver = SubjectResolver::new(&client, &search.project);
+        let subject = match route {
+            Route::Register => resolver.writing().literal(&subject)?.to_string(),
+            Route::LookUp => resolver.subject(&subject).await?.to_string(),
+        };
         let mut schema =
             push::Submission::new(&client, &search, &subject, &file, &self.references, &Terminal::Normal).await?;
 
@@ -69,7 +80,7 @@ impl Submission {
             }
         };
 
-        if intent == Intent::SendFile {
+        if route == Route::Register {
             note_unexpected_registration(&client, &subject, &schema, &response).await;
         }
         self.sources.server.output.show(&response, &facts(&response, ["id", "version", "guid"]))

@@ -1,6 +1,7 @@
 //! The cache of the schemas that `decode` needs, so that each is fetched and compiled once.
 
 use super::glue::IdTable;
+use super::schemas::Lookup;
 use super::schemas::{FetchedSchema, SchemaFlags};
 use super::topic::fetch_for_topic;
 use super::unfit;
@@ -51,7 +52,7 @@ impl<'a> SchemaCache<'a> {
             Self { flags, server, runtime, client: None, id_table, topic: None, known: HashMap::new(), reader: None };
         if cache.flags.needs_resolving() {
             let client = cache.client()?;
-            runtime.block_on(cache.flags.resolve(&client))?;
+            runtime.block_on(cache.flags.resolve(&client, Lookup::AsConsumer))?;
         }
         Ok(cache)
     }

@@ -2,7 +2,7 @@
 
 use crate::failure::{Exit, Failure};
 use crate::review::hints::about_id;
-use crate::subjects::{Intent, ProjectFlags, VersionName};
+use crate::subjects::{ProjectFlags, VersionName};
 use clap::Args;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -85,6 +85,15 @@ impl FetchedSchema {
     }
 }
 
+/// Where a subject is looked for.
+#[derive(Clone, Copy)]
+pub(crate) enum Lookup {
+    /// Only in the context that its name means.
+    Exact,
+    /// Wherever a consumer's request would find it.
+    AsConsumer,
+}
+
 impl SchemaFlags {
     pub(crate) fn in_subject(subject: &str, version: Option<&str>) -> Self {
         Self {
@@ -106,11 +115,14 @@ impl SchemaFlags {
 
     /// Qualifies `--subject` with its context, and splits `SUBJECT@VERSION` into subject and version. Later requests
     /// must use the same `client`, because only that client remembers if the default context was chosen.
-    pub(crate) async fn resolve(&mut self, client: &RegistryClient) -> Result<(), Failure> {
+    pub(crate) async fn resolve(&mut self, client: &RegistryClient, lookup: Lookup) -> Result<(), Failure> {
         let resolver = self.project.resolver(client)?;
         if let Some(Ok(given)) = self.subject.as_deref().map(str::parse) {
             let flag = self.is_chosen().then_some(VersionName::Latest);
-            let (subject, version) = resolver.versioned(&given, flag, Intent::Read).await?;
+            let (subject, version) = match lookup {
+                Lookup::Exact => resolver.versioned(&given, flag).await?,
+                Lookup::AsConsumer => resolver.versioned_as_clients_send(&given, flag).await?,
+            };
             self.subject = Some(subject.to_string());
             if flag.is_none() {
                 self.version = version.map(|version| version.to_string());

@@ -4,7 +4,7 @@ use super::hints::affected_by;
 use super::history::HistoryFlags;
 use crate::failure::Failure;
 use crate::sources::SchemaSource;
-use crate::subjects::{Intent, SubjectArgument, SubjectResolver, no_effect};
+use crate::subjects::{SubjectArgument, SubjectResolver, no_effect};
 use registrar_formats::Schema;
 use registrar_schema_files::push::{GivenReference, Submission};
 use registrar_schema_files::review::{Opinion, Review, SchemaReport, SubjectCheck, SubjectState};
@@ -40,8 +40,11 @@ async fn against_subject(
     let source = flags.only_source()?;
     let client = sources.server.open().await?.uncounted().with_reference_cache();
     let search = sources.search(source.path(), &[])?;
-    let subject =
-        &SubjectResolver::new(&client, &search.project).subject(subject, Intent::PredictWrite).await?.to_string();
+    let name = SubjectResolver::new(&client, &search.project).writing().subject(subject).await?;
+    if !subject.is_qualified() {
+        no_effect::refuse_topic_name(&client, name.as_str()).await?;
+    }
+    let subject = &name.to_string();
     no_effect::note_if_mistaken(&client, subject, "the schema is compared with nothing").await;
 
     let (new, mut report) = if let SchemaSource::Path(path) = source {
@@ -51,8 +54,9 @@ async fn against_subject(
         let new = GivenReference::link(&client, subject, references, sources.load_one(source).await?).await?;
         let state = SubjectState::read(&client, subject).await;
         let check = SubjectCheck::new(&client, &state, review).with_settings(search.project.settings_of(&new.own));
-        let report = check.decide(&new, Opinion::Unknown).await?.report;
-        (new, report)
+        let outcome = check.decide(&new, Opinion::Unknown).await?;
+        outcome.report_standing_exposures(review.reporter);
+        (new, outcome.report)
     };
 
     warn_if_rust_fails(&new, review);

@@ -9,6 +9,7 @@ use registrar_client::{Failure, RegistryClient, Reporter};
 use registrar_explain::hazards::HazardKind;
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, REGISTRY_FLAGS};
+use registrar_schema_files::review::Finding;
 use registrar_schema_files::review::{Opinion, Review, SchemaReport, Style, SubjectCheck, SubjectState};
 use registrar_text::{Command, shell_word};
 
@@ -76,6 +77,13 @@ pub(crate) async fn explain(
     let forced_verdict = client.extension(lookup.dry_run(true)).await?;
     if !forced_verdict.is_valid {
         return Ok((report.lines(style), report));
+    }
+
+    if report.findings.iter().all(Finding::is_exposure) && !report.findings.is_empty() {
+        let mut lines = report.lines(style);
+        lines.push("  Give the producer's schema the tags. If plain text is intended, register it with the --accept that `register` prints.".to_owned());
+        lines.extend(registering_steps(client, subject, refused, Action::RegisterSchema).await);
+        return Ok((lines, report));
     }
 
     let force_advice = "If all of this is intended, force this one schema, which also skips the compatibility check.";

@@ -1,14 +1,18 @@
-//! Prints what the judge has found, for the commands that write one version.
+//! Prints what the judge has found, for the commands that write one version or make another the latest.
 
 use super::hints::note_report;
 use crate::failure::{Exit, Failure};
 use crate::output::{Output, note};
-use registrar_explain::judge::{Approval, Cleared};
+use crate::terminal::Terminal;
+use registrar_explain::exposure::missing_approval;
+use registrar_explain::hazards::Hazard;
+use registrar_explain::judge::{Approval, Approvals, Cleared};
 use registrar_schema_files::review::{Finding, Outcome, SchemaReport, SchemaResult};
 use serde_json::json;
 
 /// Returns the permission to write. If the schema is refused, it prints the report, and fails with the exit status 3.
 pub(crate) fn cleared_or_refused(outcome: &Outcome, output: Output) -> Result<Cleared, Failure> {
+    outcome.report_standing_exposures(&Terminal::Normal);
     if let Some(cleared) = outcome.cleared {
         return Ok(cleared);
     }
@@ -19,6 +23,23 @@ pub(crate) fn cleared_or_refused(outcome: &Outcome, output: Output) -> Result<Cl
     }
     note_report(report);
     Err(Exit::Finding.because(format!("{}; nothing is written", why_refused(report))))
+}
+
+/// Takes the `exposures` of a write that adds no version through the gate, and prints them. It fails with the exit
+/// status 3 unless all are approved.
+pub(crate) fn clear_exposures(exposures: &[Hazard], approvals: &Approvals, output: Output) -> Result<(), Failure> {
+    let Some(id) = missing_approval(exposures, approvals) else {
+        exposures.iter().for_each(|exposure| note(&format!("warning: accepted: {}", exposure.message)));
+        return Ok(());
+    };
+
+    if matches!(output, Output::Json) {
+        let finding = |exposure: &Hazard| json!({"kind": exposure.kind.name(), "path": exposure.name, "message": exposure.message});
+        output.show(&json!({"findings": Vec::from_iter(exposures.iter().map(finding)), "accept": id}), "")?;
+    }
+    exposures.iter().for_each(|exposure| note(&exposure.message));
+    note(&format!("If that is intended, repeat the command with --accept {id}"));
+    Err(Exit::Finding.because("the change is refused; nothing is written"))
 }
 
 /// Returns the cause of a refusal in a few words.

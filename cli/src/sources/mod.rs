@@ -2,7 +2,7 @@
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectResolver, VersionName, parse_version};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectResolver, VersionName, parse_version};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_client::calls;
@@ -104,7 +104,7 @@ impl SourceFlags {
             SchemaSource::Subject(name, version) => {
                 let client = self.server.open().await?;
                 let resolver = SubjectResolver::new(&client, &search.project);
-                let (subject, version) = resolver.versioned(name, *version, Intent::Read).await?;
+                let (subject, version) = resolver.versioned(name, *version).await?;
                 let version = version.unwrap_or_default();
 
                 let call = calls::version(&subject, version).read_as();

@@ -7,7 +7,7 @@ use crate::output::note;
 use crate::review::hints::or_noted;
 use registrar_client::RegistryClient;
 use registrar_client::view::{ConfigChange, Obstacle, Rules, ScopeConfig, rule_name};
-use registrar_explain::hazards::{ProducersRules, encryption_note_on};
+use registrar_explain::hazards::encryption_note_on;
 use registrar_model::{ContextName, Subject};
 use registrar_schema_files::registered::is_denied_or_missing;
 use serde_json::Value;
@@ -62,25 +62,6 @@ impl EarlierEncryption {
     }
 }
 
-/// The rules that a subject's producers got before its alias was set, changed or removed.
-pub(crate) struct RulesBeforeAlias(ProducersRules);
-
-impl RulesBeforeAlias {
-    /// Returns `None` if the `change` sets no alias.
-    pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: Option<&Value>) -> Option<Self> {
-        if scope.is_context() || change.is_none_or(|change| change.get("alias").is_none()) {
-            return None;
-        }
-        or_noted(ENCRYPTION, ProducersRules::read(client, scope).await.map(|rules| Some(Self(rules))))
-    }
-
-    pub(crate) async fn report(self, client: &RegistryClient, subject: &Subject) {
-        if let Some(warning) = or_noted(ENCRYPTION, self.0.warn_of_alias(client, subject).await) {
-            note(&format!("warning: {warning}"));
-        }
-    }
-}
-
 /// Prints how the configurations that `registrar apply` sets change the encryption of fields. It fetches the list of
 /// each context's subjects at most once.
 pub(crate) async fn report_applied(client: &RegistryClient, changes: &BTreeMap<Subject, ConfigChange>) {
@@ -105,14 +86,10 @@ async fn list_context(client: &RegistryClient, scope: &Subject) -> LatestRules {
     or_noted(ENCRYPTION, list_latest_rules(client, &context).await)
 }
 
-/// Prints which encryption a changed configuration no longer gives to new subjects, and which of its new encryption
-/// rules clients will not run. `place`, which may be empty, begins each sentence and says where the configuration
+/// Prints which new encryption rules of a changed configuration clients will not run.
+/// `place`, which may be empty, begins each sentence and says where the configuration
 /// applies.
 fn report_new_subjects(change: &ConfigChange, place: &str) {
-    for warning in change.for_new_subjects().warnings("the configuration") {
-        note(&format!("warning: {place}{warning}"));
-    }
-
     for (rule, obstacle) in change.new_idle_rules() {
         // A disabled rule is meant to do nothing.
         let severity = if obstacle == Obstacle::Disabled { "" } else { "warning: " };

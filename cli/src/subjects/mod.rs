@@ -12,4 +12,4 @@ pub(crate) mod reach;
 mod resolver;
 
 pub(crate) use names::{SubjectArgument, SubjectName, VersionName, parse_reference, parse_version};
-pub(crate) use resolver::{Intent, ProjectFlags, SubjectResolver};
+pub(crate) use resolver::{ProjectFlags, SubjectResolver};

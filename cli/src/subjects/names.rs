@@ -28,6 +28,11 @@ pub(crate) enum VersionName {
 }
 
 impl SubjectArgument {
+    /// Returns whether the argument names its context.
+    pub(crate) fn is_qualified(&self) -> bool {
+        super::resolver::is_qualified(&self.0)
+    }
+
     pub(crate) fn has_star(&self) -> bool {
         self.0.contains('*')
     }

@@ -6,6 +6,7 @@
 use super::names::parse_version;
 use super::patterns::{list_subjects, suggest_pattern};
 use crate::arguments::spelling::nearest;
+use crate::failure::{Exit, Failure};
 use crate::output::note;
 use crate::terminal::Terminal;
 use registrar_client::coverage::PatternPlace;
@@ -114,6 +115,26 @@ pub(crate) async fn note_if_mistaken(client: &RegistryClient, subject: &str, con
     {
         note(&format!("{subject} does not exist, so {consequence}; {hint}"));
     }
+}
+
+/// Fails if `subject` is missing, and its name lacks only `-value` or `-key` of one that exists. A check would compare
+/// the schema with nothing, and pass.
+pub(crate) async fn refuse_topic_name(client: &RegistryClient, subject: &str) -> Result<(), Failure> {
+    let suffixes = ["-value", "-key"];
+    if suffixes.iter().any(|suffix| subject.ends_with(suffix)) || has_versions(client, subject).await != Some(false) {
+        return Ok(());
+    }
+    for suffix in suffixes {
+        if has_versions(client, &format!("{subject}{suffix}")).await == Some(true) {
+            let parsed = Subject::parse(subject);
+            return Err(Exit::NotFound.because(format!(
+                "{subject} does not exist; did you mean {subject}{suffix}? To check a new subject of that name, write :{}:{}",
+                parsed.context().as_str(),
+                parsed.name()
+            )));
+        }
+    }
+    Ok(())
 }
 
 /// Warns if a mode or configuration was probably meant for another subject or context than `scope`. The signs are a

@@ -6,13 +6,14 @@ use crate::output::note;
 use crate::review::hints::or_noted;
 use registrar_client::view::{ConfigRules, ScopeConfig};
 use registrar_client::{Failure, RegistryClient, calls};
-use registrar_explain::hazards::{InheritedRules, LatestChange, RuledVersion, Rules, find_unfindable};
+use registrar_explain::exposure::LatestChange;
+use registrar_explain::hazards::{InheritedRules, Rules, find_unfindable};
 use registrar_model::Subject;
 use registrar_schema_files::registered::is_denied_or_missing;
 use registrar_text::name_some;
 use serde_json::Value;
 
-pub(super) const ENCRYPTION: &str = "what happens to encrypted fields";
+pub(crate) const ENCRYPTION: &str = "what happens to encrypted fields";
 const LOOKUPS: &str = "whether producers still find their versions";
 /// The most subjects whose producers are checked after a change of the configuration. Each subject takes several
 /// requests, and a context may have thousands.
@@ -32,45 +33,6 @@ pub(crate) fn report(change: &LatestChange) {
     }
     if let Some(line) = &change.note {
         note(line);
-    }
-}
-
-/// Prints what deleting a version of `subject` will do to the encryption of fields. If `version` is `None`, the whole
-/// subject is to be deleted.
-pub(crate) async fn report_removal(client: &RegistryClient, subject: &str, version: Option<u32>) {
-    let change = Box::pin(LatestChange::by_removal(client, &Subject::parse(subject), version)).await;
-    report(&or_noted(ENCRYPTION, change));
-}
-
-/// A subject's latest version as it was before a command that may make another version the latest, such as `undelete`.
-/// It is kept to report what that does to encryption.
-pub(crate) struct EarlierLatest {
-    subject: Subject,
-    version: Result<Option<RuledVersion>, Failure>,
-}
-
-impl EarlierLatest {
-    pub(crate) async fn read(client: &RegistryClient, subject: &str) -> Self {
-        Self::read_version(client, subject, "latest").await
-    }
-
-    /// Reads `version` of a subject, so that `compare` can later compare it with the subject's latest version.
-    /// `undelete` passes the newest version that it has restored.
-    pub(crate) async fn read_version(client: &RegistryClient, subject: &str, version: &str) -> Self {
-        let subject = Subject::parse(subject);
-        Self { version: RuledVersion::read(client, &subject, version).await, subject }
-    }
-
-    /// Compares the subject's earlier latest version with the version that is the latest now, and returns what that
-    /// changes for producers, such as the end of a field's encryption.
-    pub(crate) async fn compare(self, client: &RegistryClient) -> LatestChange {
-        let change = async {
-            match RuledVersion::latest(client, &self.subject).await? {
-                Some(new) => LatestChange::between(client, &self.subject, self.version?.as_ref(), &new).await,
-                None => Ok(LatestChange::default()),
-            }
-        };
-        or_noted(ENCRYPTION, Box::pin(change).await)
     }
 }
 
@@ -127,7 +89,7 @@ impl EarlierContracts {
     /// has changed.
     pub(crate) async fn report(&self, client: &RegistryClient) {
         let warning = or_noted(LOOKUPS, Box::pin(self.describe_failing_lookups(client)).await);
-        report(&LatestChange { warning, note: None });
+        report(&LatestChange { warning, ..LatestChange::default() });
 
         if !self.unchecked.is_empty() {
             note(&format!(

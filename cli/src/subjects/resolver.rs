@@ -1,8 +1,8 @@
 //! Which subject and version a name on the command line means (`docs/guides/contexts.md`).
 //!
-//! A command takes a subject's name as a `SubjectArgument`, and leaves the choice of its context to `SubjectResolver`.
-//! A user who has explicitly chosen the default context must not get a subject of another one. The API client is then
-//! told to ignore a context in the registry's URL, and to reject responses from other contexts.
+//! A name means one subject, whatever the registry holds. One that names its context stands. Any other lies in the
+//! context of `--env`, of the URL, or of `registrar.toml`, and otherwise in the default one. The API client is then told
+//! to reject responses from other contexts.
 
 use super::names::{SubjectArgument, SubjectName, VersionName, parse_version};
 use crate::failure::{Exit, Failure};
@@ -10,7 +10,7 @@ use crate::output::note;
 use clap::Args;
 use registrar_client::{RegistryClient, Transport, calls};
 use registrar_model::{ContextName, Subject};
-use registrar_schema_files::Project;
+use registrar_schema_files::{PROJECT_FILE, Project};
 use std::path::Path;
 
 // Clap would show a doc comment as the description of a command.
@@ -19,26 +19,6 @@ pub(crate) struct ProjectFlags {
     /// Use this environment of registrar.toml, with its context
     #[arg(long = "env", global = true, value_name = "NAME")]
     pub(crate) environment: Option<String>,
-}
-
-/// What a command does with a subject. That decides whether a name without a context means the subject in the context
-/// that `registrar.toml` names.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Intent {
-    /// The command only reads. A name without a context means the subject in the context of `registrar.toml`, if it
-    /// exists there and neither `--env` nor the URL names a context.
-    Read,
-    /// The command changes a subject without sending a file. Unless `--env` or the URL names a context, a name without
-    /// one is refused as ambiguous if the context of `registrar.toml` has that subject. Scripts rely on such a command
-    /// acting on the default context.
-    Change,
-    /// The command compares a file of the project with its subject.
-    CompareFile,
-    /// The command says whether registering a file would pass. Like a registration, it is refused if `--env` means the
-    /// default context while the URL names another.
-    PredictWrite,
-    /// The command registers a file of the project.
-    SendFile,
 }
 
 /// Whether `--env` or the registry's URL names the context of a command, and which context that is. It may be the
@@ -54,6 +34,35 @@ pub(crate) struct SubjectResolver<'a> {
     choice: ContextChoice,
     /// The context that the project's `registrar.toml` names, or `None` if that is the default context.
     of_project: Option<ContextName>,
+    /// Why the command may not take a name without a context, if so.
+    objection: Option<Objection>,
+}
+
+/// Why the context of a name is not clear enough for a command that writes.
+enum Objection {
+    /// The URL names another context than this place does, which is `--env` or `registrar.toml`.
+    Contradiction { place: String, context: ContextName, of_url: ContextName },
+    /// Only `registrar.toml` names a context, which a script that deletes or configures may not expect.
+    Unnamed(ContextName),
+}
+
+impl Objection {
+    /// Returns the error for the `argument` of the command, which is empty if it has none.
+    fn failure(&self, argument: &str) -> Failure {
+        Exit::Usage.because(match self {
+            Self::Contradiction { place, context, of_url } => format!(
+                "nothing is changed: {place} has the context :{}:, but the URL ends in another, :{}:; name only one of them",
+                context.as_str(),
+                of_url.as_str()
+            ),
+            Self::Unnamed(context) => format!(
+                "nothing is changed, because {} is ambiguous here; write :{}:{argument} for the context of this project, or \
+                 :.:{argument} for the default context",
+                if argument.is_empty() { "the context" } else { argument },
+                context.as_str()
+            ),
+        })
+    }
 }
 
 impl ProjectFlags {
@@ -77,7 +86,7 @@ impl ProjectFlags {
     }
 }
 
-fn is_qualified(name: &str) -> bool {
+pub(super) fn is_qualified(name: &str) -> bool {
     name.starts_with(":.") || name.starts_with(":*:")
 }
 
@@ -98,7 +107,7 @@ impl<'a> SubjectResolver<'a> {
             (None, None) => ContextChoice::Nothing,
         };
 
-        let resolver = Self { client, choice, of_project };
+        let resolver = Self { client, choice, of_project, objection: None };
         if resolver.chosen().is_some_and(ContextName::is_default) {
             client.keep_to_default_context();
         }
@@ -124,27 +133,31 @@ impl<'a> SubjectResolver<'a> {
         self.chosen().map(|context| SubjectName(format!(":{}:", context.as_str())))
     }
 
-    /// Refuses a change for which `--env` and the URL name different contexts.
-    pub(crate) fn refuse_other_url_context(&self) -> Result<(), Failure> {
-        match (&self.choice, self.client.url_context()) {
-            (ContextChoice::Environment { name, context }, Some(of_url)) if of_url != *context => Err(Exit::Usage.because(format!(
-                "nothing is changed: the environment {name} has the context :{}:, but the URL ends in another, :{}:; name only one of them",
-                context.as_str(),
-                of_url.as_str()
-            ))),
-            _ => Ok(()),
-        }
+    /// Returns this resolver for a command that writes, or predicts a write. It takes no name without a context if the
+    /// URL contradicts `--env` or the project.
+    pub(crate) fn writing(self) -> Self {
+        let own = match &self.choice {
+            ContextChoice::Environment { name, context } => Some((format!("the environment {name}"), context.clone())),
+            _ => self.of_project.clone().map(|context| (PROJECT_FILE.to_owned(), context)),
+        };
+        let contradiction = own.zip(self.client.url_context()).filter(|((_, context), of_url)| context != of_url);
+        let objection =
+            contradiction.map(|((place, context), of_url)| Objection::Contradiction { place, context, of_url });
+        Self { objection, ..self }
     }
 
-    /// Refuses a write, or the dry run of one, if `--env` means the default context while the URL names another.
-    /// Scripts may rely on the URL's context being used then, so the write must not silently go elsewhere.
-    pub(crate) fn check_target(&self, intent: Intent) -> Result<(), Failure> {
-        if matches!(intent, Intent::Change | Intent::SendFile | Intent::PredictWrite)
-            && self.chosen().is_some_and(ContextName::is_default)
-        {
-            self.refuse_other_url_context()?;
-        }
-        Ok(())
+    /// Returns this resolver for a command that deletes or configures. Unlike other writes, those do not take their
+    /// context from `registrar.toml` alone.
+    pub(crate) fn managing(self) -> Self {
+        let unnamed = self.of_project.clone().filter(|_| self.chosen().is_none()).map(Objection::Unnamed);
+        let writing = self.writing();
+        Self { objection: writing.objection.or(unnamed), ..writing }
+    }
+
+    /// Returns the context that `--env` or the URL names, for a command that names no subject. Fails if that is not
+    /// clear enough for a write.
+    pub(crate) fn checked_scope(&self) -> Result<Option<SubjectName>, Failure> {
+        self.objection.as_ref().map_or_else(|| Ok(self.scope()), |objection| Err(objection.failure("")))
     }
 
     /// Resolves a subject argument to the name that Kafka clients have probably sent, even if no such subject exists.
@@ -154,19 +167,43 @@ impl<'a> SubjectResolver<'a> {
         &self,
         given: &SubjectArgument,
     ) -> Result<(SubjectName, Option<SubjectName>), Failure> {
-        match &self.of_project {
-            Some(project) if self.chosen().is_none() && !is_qualified(&given.0) && !given.0.contains('@') => {
-                let in_project = within(project, &given.0);
-                if self.exists(&in_project).await? {
-                    return Ok((SubjectName(in_project), None));
-                }
-                if !self.exists(&given.0).await? || self.has_refusals(&in_project).await {
-                    return Ok((SubjectName(in_project), Some(SubjectName(given.0.clone()))));
-                }
-            }
-            _ => {}
+        let name = match self.split(given).await? {
+            (name, Some(_)) if self.exists(&self.full_name(&name.0)).await? => name,
+            _ => given.clone(),
+        };
+        let is_open = self.chosen().is_none() && !is_qualified(&name.0);
+        let Some(project) = self.of_project.as_ref().filter(|_| is_open) else {
+            return Ok((self.as_named(&name), None));
+        };
+
+        let in_project = within(project, &name.0);
+        if self.exists(&in_project).await? {
+            return Ok((SubjectName(in_project), None));
         }
-        Ok((self.subject(given, Intent::Read).await?, None))
+        if !self.exists(&name.0).await? || self.has_refusals(&in_project).await {
+            return Ok((SubjectName(in_project), Some(SubjectName(name.0))));
+        }
+        note(&format!("the project's context has no {in_project}, so {} is taken as outside a project", name.0));
+        Ok((SubjectName(name.0), None))
+    }
+
+    /// Resolves an argument with a version as [`Self::as_clients_send`] does.
+    pub(crate) async fn versioned_as_clients_send(
+        &self,
+        given: &SubjectArgument,
+        flag: Option<VersionName>,
+    ) -> Result<(SubjectName, Option<VersionName>), Failure> {
+        let (name, version) = if flag.is_none() { self.split(given).await? } else { (given.clone(), flag) };
+        let (subject, outside_project) = self.as_clients_send(&name).await?;
+        Ok((outside_project.unwrap_or(subject), version))
+    }
+
+    /// Returns the full name of a subject that a client may look up in other contexts, unless its own is named.
+    fn as_named(&self, name: &SubjectArgument) -> SubjectName {
+        if name.0.starts_with(":.:") {
+            self.client.keep_to_default_context();
+        }
+        SubjectName(self.pattern(&name.0))
     }
 
     async fn has_refusals(&self, subject: &str) -> bool {
@@ -191,34 +228,23 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Resolves the subject argument of a command that takes no version to the subject's full name, with its context.
-    pub(crate) async fn subject(&self, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
-        if matches!(intent, Intent::Read | Intent::CompareFile | Intent::PredictWrite) {
-            match self.versioned(given, None, intent).await? {
-                (subject, None) => return Ok(subject),
-                (subject, Some(version)) if self.exists(subject.as_str()).await? => {
-                    if version != VersionName::Latest {
-                        note(&format!("@{version} is ignored, because this command takes all of {subject}"));
-                    }
-                    return Ok(subject);
-                }
-                _ => {}
+    /// Resolves the argument of a command that reads a whole subject to its full name. A `@VERSION` is ignored.
+    pub(crate) async fn subject(&self, given: &SubjectArgument) -> Result<SubjectName, Failure> {
+        if let (name, Some(version)) = self.split(given).await?
+            && self.exists(&self.full_name(&name.0)).await?
+        {
+            let subject = self.literal(&name)?;
+            if version != VersionName::Latest {
+                note(&format!("@{version} is ignored, because this command takes all of {subject}"));
             }
+            return Ok(subject);
         }
-        self.in_context(&given.0, given, intent).await
+        self.literal(given)
     }
 
-    /// Resolves an optional subject argument to its full name. Without one, it returns the context that `--env` or the
-    /// URL has chosen, if any.
-    pub(crate) async fn subject_or_scope(
-        &self,
-        given: Option<&SubjectArgument>,
-        intent: Intent,
-    ) -> Result<Option<SubjectName>, Failure> {
-        match given {
-            Some(given) => self.subject(given, intent).await.map(Some),
-            None => self.check_target(intent).map(|()| self.scope()),
-        }
+    /// Resolves an argument that is a subject's name as a whole, even if it has an `@`, to its full name.
+    pub(crate) fn literal(&self, given: &SubjectArgument) -> Result<SubjectName, Failure> {
+        self.resolve(&given.0, given)
     }
 
     /// Resolves an argument to a subject's full name and a version. It splits `SUBJECT@VERSION`, unless a flag names
@@ -227,125 +253,38 @@ impl<'a> SubjectResolver<'a> {
         &self,
         given: &SubjectArgument,
         flag: Option<VersionName>,
-        intent: Intent,
     ) -> Result<(SubjectName, Option<VersionName>), Failure> {
-        if flag.is_none()
-            && let Ok((name, version)) = parse_version(&given.0)
-            && name != *given
-            && !self.exists(&self.pattern(&given.0)).await?
-            && self.find_in_project(&given.0).await?.is_none()
-        {
-            return Ok((self.in_context(&name.0, given, intent).await?, Some(version)));
-        }
-        Ok((self.in_context(&given.0, given, intent).await?, flag))
+        let (name, version) = if flag.is_none() { self.split(given).await? } else { (given.clone(), flag) };
+        Ok((self.resolve(&name.0, given)?, version))
     }
 
-    /// Decides in which context a subject name from the command line lies, and returns its full name. `name` is the
-    /// argument `given`, without any `@VERSION`.
-    ///
-    /// A name with a context of its own, such as `:.team:orders`, stays as it is. Otherwise the context comes from
-    /// `registrar.toml`, or is chosen with `--env` or the URL. What the command intends to do decides between them.
-    async fn in_context(&self, name: &str, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
-        if is_qualified(name) {
-            if name.starts_with(":.:") {
-                self.client.keep_to_default_context();
+    async fn split(&self, given: &SubjectArgument) -> Result<(SubjectArgument, Option<VersionName>), Failure> {
+        match parse_version(&given.0) {
+            Ok((name, version)) if name != *given && !self.exists(&self.full_name(&given.0)).await? => {
+                Ok((name, Some(version)))
             }
-            return Ok(SubjectName(name.to_owned()));
+            _ => Ok((given.clone(), None)),
+        }
+    }
+
+    /// Returns the full name for `name`, which is the argument `given` without any `@VERSION`.
+    fn resolve(&self, name: &str, given: &SubjectArgument) -> Result<SubjectName, Failure> {
+        if let Some(objection) = self.objection.as_ref().filter(|_| !is_qualified(name)) {
+            return Err(objection.failure(&given.0));
         }
 
-        self.check_target(intent)?;
-        let Some(project_context) = &self.of_project else { return Ok(SubjectName(self.pattern(name))) };
-
-        let full_name = match intent {
-            Intent::SendFile => self.name_to_register(project_context, name),
-            Intent::CompareFile | Intent::PredictWrite => self.name_to_compare(project_context, name),
-            Intent::Read | Intent::Change => self.name_to_read_or_change(project_context, name, given, intent).await?,
-        };
+        let full_name = self.full_name(name);
+        if !is_qualified(&full_name) || full_name.starts_with(":.:") {
+            self.client.keep_to_default_context();
+        }
         Ok(SubjectName(full_name))
     }
 
-    /// Returns the subject under which a project's file is registered, which is always in the project's context.
-    fn name_to_register(&self, project_context: &ContextName, name: &str) -> String {
-        self.warn_of_other_url_context();
-        within(project_context, name)
-    }
-
-    /// Returns the subject with which a project's file is compared. A context from `--env` or the URL takes precedence
-    /// over that of `registrar.toml`, with a warning if the file would be registered elsewhere.
-    fn name_to_compare(&self, project_context: &ContextName, name: &str) -> String {
-        let Some(chosen_context) = self.chosen() else { return self.name_to_register(project_context, name) };
-
-        let chosen_name = within(chosen_context, name);
-        if chosen_context != project_context {
-            let name_in_project = within(project_context, name);
-            note(&format!(
-                "warning: this compares with {chosen_name} of the URL, but push and register write to {name_in_project}"
-            ));
+    fn full_name(&self, name: &str) -> String {
+        match self.chosen().or(self.of_project.as_ref()) {
+            Some(context) if !is_qualified(name) => within(context, name),
+            _ => name.to_owned(),
         }
-        chosen_name
-    }
-
-    /// Returns the full subject name for a command that sends no file. A context from `--env` or the URL takes
-    /// precedence. Otherwise that of `registrar.toml` counts only if it has the subject, and a change is then refused
-    /// as ambiguous.
-    async fn name_to_read_or_change(
-        &self,
-        project_context: &ContextName,
-        name: &str,
-        given: &SubjectArgument,
-        intent: Intent,
-    ) -> Result<String, Failure> {
-        if let Some(chosen_context) = self.chosen() {
-            return Ok(within(chosen_context, name));
-        }
-
-        let name_in_project = within(project_context, name);
-        if self.find_in_project(name).await?.is_none() {
-            note(&format!("the project's context has no {name_in_project}, so {name} is taken as outside a project"));
-            return Ok(name.to_owned());
-        }
-        if intent == Intent::Read {
-            return Ok(name_in_project);
-        }
-
-        // Without its `@VERSION`, the advised name would mean the whole subject.
-        let argument = &given.0;
-        let argument_in_project = within(project_context, argument);
-        Err(Exit::Usage.because(format!(
-            "nothing is changed, because {argument} is ambiguous here; write {argument_in_project} for the subject of \
-             this project, or :.:{argument} for that of the default context"
-        )))
-    }
-
-    /// Warns if the registry's URL names another context than `registrar.toml` does, because a project's files are
-    /// registered in the context of `registrar.toml`.
-    pub(crate) fn warn_of_other_url_context(&self) {
-        if let Some((of_url, project)) = self.client.url_context().zip(self.of_project.as_ref())
-            && of_url != *project
-        {
-            note(&format!(
-                "warning: this writes to the context {} of registrar.toml, and not to {} of the URL",
-                project.as_str(),
-                of_url.as_str()
-            ));
-        }
-    }
-
-    async fn find_in_project(&self, name: &str) -> Result<Option<String>, Failure> {
-        let Some(project) = self.of_project.as_ref() else { return Ok(None) };
-        if self.chosen().is_some() || is_qualified(name) {
-            return Ok(None);
-        }
-
-        let subject = within(project, name);
-        let has_drafts =
-            async || self.client.call(calls::drafts::list(&subject)).await.is_ok_and(|all| !all.is_empty());
-        let is_there = if name.contains('*') {
-            !super::no_effect::matching(self.client, &subject).await.is_empty()
-        } else {
-            self.exists(&subject).await? || has_drafts().await
-        };
-        Ok(is_there.then_some(subject))
     }
 
     /// Whether a subject exists, even soft-deleted. One that the caller may not read counts as missing, because a grant

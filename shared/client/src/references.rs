@@ -1,11 +1,10 @@
 //! Fetches the texts of the schemas that a schema refers to, version by version as Kafka's clients do.
 
-use crate::{Failure, RegistryClient, Whole, calls};
+use crate::{Failure, RegistryClient, calls};
 use registrar_api::{SchemaReference, SchemaString};
 use registrar_formats::NamedText;
 use registrar_formats::review::{links, relative_to};
 use registrar_model::{ContextName, Reference, SchemaType, Subject};
-use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
 
@@ -14,10 +13,7 @@ use std::sync::{Mutex, PoisonError};
 const MAX_REFERENCED: usize = 10_000;
 
 /// The referenced versions that a client has read, by subject and version.
-pub(crate) type ReferenceCache = Mutex<HashMap<(Subject, i32), Fetched>>;
-
-/// A referenced version, with its metadata and rules as JSON.
-type Fetched = (SchemaString<'static>, Value);
+pub(crate) type ReferenceCache = Mutex<HashMap<(Subject, i32), SchemaString<'static>>>;
 
 /// A version that a schema refers to, directly or not.
 pub struct ReferencedVersion {
@@ -29,8 +25,6 @@ pub struct ReferencedVersion {
     pub version: i32,
     /// The text, type and references of the version.
     pub schema: SchemaString<'static>,
-    /// The members `metadata` and `ruleSet` of the registry's response.
-    pub contract: Value,
 }
 
 enum Step {
@@ -128,7 +122,7 @@ impl RegistryClient {
                     return Err(format!("the schema refers to more than {MAX_REFERENCED} others").into());
                 }
                 Step::Fetch(subject, Reference { name, version, .. }) => {
-                    let (schema, contract) = self.fetch_referenced(&subject, version).await?;
+                    let schema = self.fetch_referenced(&subject, version).await?;
                     seen.insert(name.clone());
 
                     let base = match naming {
@@ -136,7 +130,7 @@ impl RegistryClient {
                         Naming::Resolved(_) => base_of_refs(&schema.schema, &name),
                     };
                     let imports = steps(subject.context(), schema.references.clone(), &base);
-                    pending.push(Step::Keep(Box::new(ReferencedVersion { name, subject, version, schema, contract })));
+                    pending.push(Step::Keep(Box::new(ReferencedVersion { name, subject, version, schema })));
                     pending.extend(imports);
                 }
             }
@@ -144,7 +138,7 @@ impl RegistryClient {
         Ok(referenced)
     }
 
-    async fn fetch_referenced(&self, subject: &Subject, version: i32) -> Result<Fetched, Failure> {
+    async fn fetch_referenced(&self, subject: &Subject, version: i32) -> Result<SchemaString<'static>, Failure> {
         let cache = match self {
             // The version -1 is the latest, which changes.
             Self::Remote(remote) if version > 0 => remote.references.as_ref(),
@@ -156,8 +150,7 @@ impl RegistryClient {
             return Ok(schema);
         }
         let call = calls::version(subject, version).flag("deleted", true).read_as::<SchemaString<'_>>();
-        let Whole { typed, json } = self.schema(call).await?;
-        let schema = (typed, json!({"metadata": json["metadata"], "ruleSet": json["ruleSet"]}));
+        let schema = self.schema(call).await?.typed;
         if let Some(cache) = cache {
             cache.lock().unwrap_or_else(PoisonError::into_inner).insert(key, schema.clone());
         }

@@ -1,9 +1,9 @@
 //! Indexes where the text of a schema file declares each type and field. Positions are indexes into the file's list of
 //! tokens.
 
-use crate::tokens::{Token, tokens};
 use registrar_formats::{SchemaError, SchemaType};
 use registrar_text::unescape_pointer_step;
+use registrar_text::{Token, tokens};
 use std::borrow::Cow;
 use std::collections::HashMap;
 
@@ -33,6 +33,16 @@ pub struct Declarations<'a> {
     /// key.
     members: HashMap<(usize, Cow<'a, str>), usize>,
     fields: HashMap<(usize, Cow<'a, str>), usize>,
+}
+
+/// Returns a token's text with its JSON escape sequences decoded.
+pub(crate) fn unescaped<'a>(token: &Token<'a>) -> Cow<'a, str> {
+    if token.text.contains('\\')
+        && let Ok(text) = serde_json::from_str::<String>(&format!("\"{}\"", token.text))
+    {
+        return text.into();
+    }
+    token.text.into()
 }
 
 impl<'a> Declarations<'a> {
@@ -79,7 +89,7 @@ impl<'a> Declarations<'a> {
             if let Some(object) = parent
                 && let Some(key) = self.key_of(value)
             {
-                members.insert((object, self.tokens[key].unescaped()), value);
+                members.insert((object, unescaped(&self.tokens[key])), value);
             }
         }
         members
@@ -127,7 +137,7 @@ impl<'a> Declarations<'a> {
             // Several `extend` blocks may have one name.
             let owner = *self.types.entry(name).or_insert(at);
             for (name, field) in self.fields_within(at) {
-                self.fields.entry((owner, self.tokens[name].unescaped())).or_insert(field);
+                self.fields.entry((owner, unescaped(&self.tokens[name]))).or_insert(field);
             }
         }
     }
@@ -154,7 +164,7 @@ impl<'a> Declarations<'a> {
     }
 
     fn avro_name(&self, object: usize, outer: &str) -> Option<String> {
-        let text = |key| Some(self.tokens[self.member(object, key)?].unescaped());
+        let text = |key| Some(unescaped(&self.tokens[self.member(object, key)?]));
         let is_type = matches!(text("type").as_deref(), Some("record" | "error" | "enum" | "fixed"));
         let name = if is_type { text("name")? } else { text("protocol").map(|_| "".into())? };
         Some(match text("namespace").as_deref() {
@@ -226,7 +236,7 @@ impl<'a> Declarations<'a> {
         let mut keys = Vec::new();
         while let Some(&Some(parent)) = self.parents.get(at) {
             keys.push(match self.key_of(at) {
-                Some(key) => self.tokens[key].unescaped().into_owned(),
+                Some(key) => unescaped(&self.tokens[key]).into_owned(),
                 None => self.items(parent).take_while(|&item| item < at).count().to_string(),
             });
             at = parent;

@@ -16,6 +16,7 @@ mod declarations;
 mod edits;
 mod example_text;
 mod explanation;
+pub mod exposure;
 mod fix;
 mod fix_search;
 pub mod hazards;
@@ -33,7 +34,6 @@ mod request;
 mod safe_steps;
 pub mod shape;
 pub mod strict_contract;
-mod tokens;
 pub mod violations;
 
 pub use accept_advice::{AcceptEntry, AcceptForm};
@@ -48,7 +48,6 @@ pub use registrar_client::view::CheckConfig;
 pub use registry::Registry;
 pub use rename::Rename;
 pub use request::{AdviceRequest, ApprovedCauses, SettingPlace, SettingSources};
-pub use tokens::{Token, tokens};
 
 #[cfg(test)]
 mod tests;

@@ -2,11 +2,13 @@
 //! helpers for common requests.
 
 use registrar_api::SchemaString;
-use registrar_client::view::Absence;
+use registrar_client::view::{Absence, Rules};
 use registrar_client::{Call, Failure, RegistryClient, Transport, calls};
 use registrar_formats::{Schema, SchemaType, Strictness, parse};
-use registrar_model::{ContextName, Subject};
+use registrar_model::{ContextName, Subject, VersionState};
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 
 /// A connection to a schema registry that sends REST requests, and can also parse a schema with its references. The
 /// command line and the web UI each have one, with their own limits.
@@ -20,6 +22,9 @@ pub trait Registry: Transport<Error: Send> {
         subject: &Subject,
         schema: SchemaString<'static>,
     ) -> impl Future<Output = Result<Schema, Self::Error>> + Send;
+
+    /// Returns the error for something in a response that cannot be read or analysed.
+    fn unusable(&self, why: &str) -> Self::Error;
 }
 
 impl Registry for RegistryClient {
@@ -27,6 +32,74 @@ impl Registry for RegistryClient {
         let schema_type = SchemaType::parse(&schema.schema_type).ok_or("a schema has an unknown type")?;
         let references = self.referenced_texts(Some(&subject.to_string()), schema.references).await?;
         Ok(parse(schema_type, &schema.schema, &references, Strictness::Existing).map_err(|error| error.to_string())?)
+    }
+
+    fn unusable(&self, why: &str) -> Failure {
+        format!("the tags and rules cannot be read: {why}").into()
+    }
+}
+
+/// A stored version with its metadata and rules.
+#[derive(Deserialize)]
+#[serde(try_from = "Value")]
+pub(crate) struct RuledVersion {
+    pub(crate) number: u32,
+    pub(crate) text: SchemaString<'static>,
+    pub(crate) rules: Rules,
+    pub(crate) is_disabled: bool,
+}
+
+impl TryFrom<Value> for RuledVersion {
+    type Error = serde_json::Error;
+
+    fn try_from(json: Value) -> Result<Self, Self::Error> {
+        let number = u32::deserialize(&json["version"])?;
+        let rules = Rules::from_json(&json)?;
+        let is_disabled = json["state"] == VersionState::Disabled.name();
+        Ok(Self { number, rules, is_disabled, text: serde_json::from_value(json)? })
+    }
+}
+
+impl RuledVersion {
+    /// Reads the latest version of a subject with its metadata and rules. Returns `None` if the caller can read no such
+    /// version.
+    pub(crate) async fn latest<R: Registry>(registry: &R, subject: &Subject) -> Result<Option<Self>, R::Error> {
+        Self::read(registry, subject, "latest").await
+    }
+
+    /// Reads a version with its rules. Returns `None` if it is missing, hidden from the caller, or disabled.
+    pub(crate) async fn read<R: Registry>(
+        registry: &R,
+        subject: &Subject,
+        version: &str,
+    ) -> Result<Option<Self>, R::Error> {
+        visible(registry, calls::version(subject, version).read_as()).await
+    }
+
+    /// Reads a version with its rules, also if it is soft-deleted or disabled.
+    pub(crate) async fn read_even_withdrawn<R: Registry>(
+        registry: &R,
+        subject: &Subject,
+        version: &str,
+    ) -> Result<Option<Self>, R::Error> {
+        visible(registry, calls::version(subject, version).flag("deleted", true).read_as()).await
+    }
+
+    /// Reads the newest version before this one that clients can get.
+    pub(crate) async fn predecessor<R: Registry>(
+        &self,
+        registry: &R,
+        subject: &Subject,
+    ) -> Result<Option<Self>, R::Error> {
+        let mut numbers = visible(registry, calls::versions(subject)).await?.unwrap_or_default();
+        numbers.retain(|&number| number < self.number);
+        numbers.sort_unstable();
+        while let Some(number) = numbers.pop() {
+            if let Some(found) = Self::read(registry, subject, &number.to_string()).await? {
+                return Ok(Some(found));
+            }
+        }
+        Ok(None)
     }
 }
 

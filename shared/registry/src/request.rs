@@ -63,6 +63,8 @@ pub struct TagRequest {
     pub rules_to_remove: Option<Vec<String>>,
     /// Whether the copy is registered as with [`RegisterOptions::force`]. It comes from the query.
     pub force: bool,
+    /// Whether the copy is registered as with [`RegisterOptions::allow_plain`]. It comes from the query.
+    pub allow_plain: bool,
 }
 
 /// A schema reference as a client has sent it. If one of its members is missing, the request fails with error 42201.
@@ -83,6 +85,8 @@ pub struct RegisterOptions {
     pub format: String,
     /// Whether to register the schema even if it is incompatible, or breaks a `Lint` rule that allows forcing.
     pub force: bool,
+    /// Whether to register the schema even if a field that stays is no longer encrypted.
+    pub allow_plain: bool,
     /// Whether the registration stores the schema, or is only a dry run.
     pub purpose: RegisterPurpose,
 }

@@ -17,6 +17,7 @@ mod rewrite;
 mod shell;
 mod stream;
 mod terminal;
+mod tokens;
 
 pub use date::date_time;
 pub use encoding::{check_start, decode, decode_latin1, line, secret, secret_bytes};
@@ -29,3 +30,4 @@ pub use rewrite::{LineEdit, rewritten};
 pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;
 pub use terminal::{PrintableLog, in_words, name_some, printable, printable_line, shorten};
+pub use tokens::{Token, tokens};

@@ -1,7 +1,9 @@
 //! Implements `registrar apply`: registers the schemas of a folder that a registry lacks, and lets the registry assign
 //! the ids. It deletes no version.
 
-mod encryption;
+mod configuration;
+
+pub use configuration::ConfigurationRefusal;
 
 use crate::api::{Api, live_versions};
 use crate::finding::{Finding, FindingKind};
@@ -12,10 +14,9 @@ use crate::version::{StoredVersion, VersionKey};
 use crate::{config, soundness};
 use registrar_api::RegisterSchemaResponse;
 use registrar_client::calls::{self, Setting};
-use registrar_client::view::{self, ConfigChange};
+use registrar_client::view::ConfigChange;
 use registrar_client::{Call, Failure, RegistryClient, plain, without_quoted_schema};
 use registrar_formats::NamedText;
-use registrar_model::Level;
 use registrar_model::Subject;
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -111,13 +112,11 @@ pub struct FolderApply<'a> {
     registered: RefCell<BTreeMap<String, Vec<Value>>>,
     /// The changes of metadata and rules that the plan makes in each scope's configuration.
     config_changes: RefCell<BTreeMap<Subject, ConfigChange>>,
-    registry_flags: Vec<String>,
 }
 
 impl<'a> FolderApply<'a> {
-    /// Prepares to apply a folder, without sending a request. A command that a message suggests repeats
-    /// `registry_flags`, so that it reaches the same registry.
-    pub fn new(api: &'a Api, folder: &'a SchemaFolder, registry_flags: Vec<String>) -> Self {
+    /// Prepares to apply a folder, without sending a request.
+    pub fn new(api: &'a Api, folder: &'a SchemaFolder) -> Self {
         Self {
             api,
             folder: &folder.0,
@@ -125,7 +124,6 @@ impl<'a> FolderApply<'a> {
             trials: RefCell::default(),
             registered: RefCell::default(),
             config_changes: RefCell::default(),
-            registry_flags,
         }
     }
 
@@ -243,29 +241,6 @@ impl<'a> FolderApply<'a> {
         Ok(())
     }
 
-    /// Warns if the folder weakens the compatibility level of a context, or of a subject with versions. A level from
-    /// development would otherwise replace that of production unnoticed.
-    async fn warn_of_weaker_level(&self, scope: &Subject, wanted: &Value) -> Result<(), Failure> {
-        let level_of = |config: &Value| config::request(config)["compatibility"].as_str().and_then(Level::parse);
-        let Some(new) = level_of(wanted) else { return Ok(()) };
-        let present = self.api.find(view::in_force(Setting::Config, scope)).await?;
-        let Some(old) = present.and_then(|config| level_of(&config::tidy(&config))) else { return Ok(()) };
-
-        // A caller may be allowed to configure a subject and not to list its versions. It is then warned anyway.
-        if !new.checks_all_of(old)
-            && (scope.is_context()
-                || !self.api.numbers(live_versions(scope)).await.is_ok_and(|versions| versions.is_empty()))
-        {
-            self.api.workers.reporter.warn(&format!(
-                "the level of {} is weakened from {} to {}; to keep it, remove the level from the folder, or promote with `registrar push`",
-                shown(scope),
-                old.name(),
-                new.name()
-            ));
-        }
-        Ok(())
-    }
-
     /// Returns the plan's line for the configuration of a scope, which is a change or a refusal. Returns `None` if
     /// nothing changes.
     async fn plan_config(&self, scope: &Subject) -> Result<Option<Finding>, Failure> {
@@ -278,16 +253,13 @@ impl<'a> FolderApply<'a> {
         }
         let Some(new_config) = self.folder.setting(SettingKind::Config, scope) else { return Ok(None) };
         let differences = config::differences(new_config, &current_config);
-        if !differences.is_empty()
-            && let Some(refusal) = self.review_encryption(scope, &current_config, new_config).await?
-        {
-            return Ok(Some(refusal));
+        if !differences.is_empty() {
+            self.record_rule_change(scope, &current_config, new_config).await?;
         }
 
         if current_config.as_object().is_none_or(serde_json::Map::is_empty) {
             self.warn_of_lost_options(scope, new_config).await?;
         }
-        self.warn_of_weaker_level(scope, new_config).await?;
 
         // Metadata may be sensitive.
         let change = |name: &str| {

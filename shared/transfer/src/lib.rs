@@ -24,7 +24,7 @@ mod verify;
 mod version;
 
 pub use api::{Api, is_apicurio_url};
-pub use apply::{FolderApply, PlannedSubject, PlannedVersion, SchemaFolder, Verdict};
+pub use apply::{ConfigurationRefusal, FolderApply, PlannedSubject, PlannedVersion, SchemaFolder, Verdict};
 pub use export::{Export, Exported};
 pub use finding::Finding;
 pub use import::{

@@ -45,19 +45,9 @@ impl ConfigChange {
         EncryptionChange::between(&self.old_inherited, &self.new_inherited)
     }
 
-    /// Returns the names of the encryption rules that the change removes or switches off for new subjects. They are
-    /// grouped by the option of the old configuration that has them: `defaultRuleSet` or `overrideRuleSet`.
-    pub fn ended_by_option(&self) -> Vec<(&'static str, Vec<&str>)> {
-        let ended_rules = self.for_new_subjects().ended_rules;
-        let mut options = Vec::new();
-        for (option, rules) in self.before.rule_sets() {
-            let mut names: Vec<_> = rules.all().map(rule_name).collect();
-            names.retain(|name| ended_rules.iter().any(|ended| ended == name));
-            if !names.is_empty() {
-                options.push((option, names));
-            }
-        }
-        options
+    /// Returns whether a new subject gets all the encryption that it got before, whatever the rules are called.
+    pub fn keeps_encryption(&self) -> bool {
+        EncryptionChange::keeps_everything(&self.old_inherited, &self.new_inherited)
     }
 
     /// Returns the encryption rules of the new configuration that clients do not run, each with the reason. A rule that

@@ -1,9 +1,7 @@
 //! Compares what clients encrypt before and after a change of data contract rules, without looking at any schema.
 
-use super::encryption::{EncryptionRule, has_type, rule_name, rule_tags};
-use super::rules::Rules;
+use super::{EncryptionRule, Rules, has_type, rule_name, rule_tags};
 use registrar_model::Rule;
-use registrar_text::name_some;
 use std::collections::BTreeSet;
 
 /// The difference between what clients encrypt under two sets of metadata and rules.
@@ -69,26 +67,6 @@ impl EncryptionChange {
     /// Returns whether something that was encrypted may now be plain text.
     pub fn is_narrower(&self) -> bool {
         !self.ended_rules.is_empty() || !self.lost_selections.is_empty()
-    }
-
-    /// Returns the warnings about what is no longer encrypted. `cause` begins each, as in "the configuration".
-    pub fn warnings(&self, cause: &str) -> Vec<String> {
-        let mut warnings = Vec::new();
-        if !self.ended_rules.is_empty() {
-            warnings.push(format!(
-                "{cause} no longer applies the ENCRYPT rule {}, so producers can write plain text with new versions; to \
-                 keep the rule, set the rule set again with all its rules",
-                name_some(&self.ended_rules)
-            ));
-        }
-        if !self.lost_selections.is_empty() {
-            warnings.push(format!(
-                "{cause} no longer encrypts {}, so producers can write plain text with new versions; to keep that \
-                 encryption, restore the tags",
-                self.lost_selections.join(", ")
-            ));
-        }
-        warnings
     }
 }
 

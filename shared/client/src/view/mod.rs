@@ -5,10 +5,8 @@
 mod absence;
 mod check_config;
 mod config_change;
-mod encryption;
 mod encryption_change;
 pub(crate) mod inherited;
-mod rules;
 mod scope_config;
 mod settings;
 pub(crate) mod sources;
@@ -19,8 +17,10 @@ pub use absence::{Absence, is_refusal, is_unsupported, refuses_setting};
 pub(crate) use absence::{unless_missing, unless_not_found};
 pub use check_config::CheckConfig;
 pub use config_change::{ConfigChange, KeptRules};
-pub use encryption::{EncryptionRule, Obstacle, encryption_rules, has_type, is_encryption, rule_name, rule_tags};
 pub use encryption_change::EncryptionChange;
-pub use rules::{ConfigRules, Rules};
+pub use registrar_contracts::{ConfigRules, Rules};
+pub use registrar_contracts::{
+    EncryptionRule, Obstacle, encryption_rules, has_type, is_encryption, rule_name, rule_tags,
+};
 pub use scope_config::ScopeConfig;
 pub use settings::{alias_in, config_in_force, find_in_force, in_force, is_frozen, mode_in, read_in_force};

@@ -2,6 +2,7 @@
 //! declaration is named by its JSON pointer.
 
 use super::file::{File, Splice};
+use crate::declarations::unescaped;
 use registrar_text::unescape_pointer_step;
 
 /// Splits the JSON pointer of a property into the pointer of its object's schema and its name. For example,
@@ -21,7 +22,7 @@ impl File<'_> {
     fn requirement(&self, pointer: &str) -> Option<(usize, usize)> {
         let (object, name) = property(pointer)?;
         let list = self.parts.member(self.at(object)?, "required")?;
-        Some((list, self.parts.items(list).find(|&at| self.parts.tokens[at].unescaped() == name)?))
+        Some((list, self.parts.items(list).find(|&at| unescaped(&self.parts.tokens[at]) == name)?))
     }
 
     fn without_member(&self, value: usize) -> Option<Vec<Splice>> {

@@ -2,8 +2,8 @@
 //! one.
 
 use super::file::{File, Splice};
-use crate::tokens::Token;
 use registrar_formats::review::{Edit, Site};
+use registrar_text::Token;
 use std::ops::Range;
 
 impl File<'_> {

@@ -4,8 +4,9 @@
 //! A producer sends only a text. That finds a version without metadata and rules, or one with exactly those that the
 //! request inherits from the latest version and the configuration (rest-api.md §6.2).
 
-use super::{Hazard, HazardKind, RuledVersion, Rules};
+use super::{Hazard, HazardKind, Rules};
 use crate::fix::list_names;
+use crate::registry::RuledVersion;
 use crate::registry::{Registry, visible};
 use registrar_client::calls;
 use registrar_client::view::ScopeConfig;
@@ -26,7 +27,7 @@ pub struct InheritedRules {
 impl InheritedRules {
     /// Returns the metadata and rules that a lookup inherits from the `latest` version and the subject's `config`.
     pub fn new(latest: &Rules, config: &ScopeConfig) -> Result<Self, serde_json::Error> {
-        let rules = Rules::default().effective(Some(latest), config)?;
+        let rules = config.parse_rules()?.inherited_after(Some(latest));
         let number = rules.metadata.as_ref().and_then(|metadata| metadata.property("confluent:version")?.parse().ok());
         Ok(Self { rules: without_number(&rules), number })
     }

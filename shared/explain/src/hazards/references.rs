@@ -1,7 +1,7 @@
 //! Finds an Avro type that a schema's references reach in two versions. The registry uses the first, and some clients
 //! the last.
 
-use super::hazard::{Hazard, HazardKind};
+use super::{Hazard, HazardKind};
 use crate::registry::{Registry, visible};
 use registrar_api::{SchemaReference, SchemaString};
 use registrar_client::calls;

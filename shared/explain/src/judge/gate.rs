@@ -4,6 +4,7 @@
 //! for a problem that names no element. A refusal offers the words of the problems that it prints, and no others.
 
 use super::problem::{Problem, Severity, WayPast};
+use crate::hazards::HazardKind;
 use registrar_api::RegisterSchemaResponse;
 use registrar_client::{Call, calls};
 use registrar_formats::review::{FindingId, NamedHarms};
@@ -40,6 +41,9 @@ pub trait Judged {
 
     /// Returns the ids that approve the problem.
     fn harms(&self) -> Cow<'_, NamedHarms>;
+
+    /// Returns the kind of hazard, if the problem is about tags, rules or references.
+    fn hazard_kind(&self) -> Option<HazardKind>;
 }
 
 /// The approvals that a project has written down, as its `accept` entries.
@@ -93,6 +97,8 @@ pub struct Decision {
 #[derive(Clone, Copy, Debug)]
 pub struct Cleared {
     is_forced: bool,
+    /// Whether the end of an encryption is approved, which a registrar refuses otherwise.
+    allows_plain: bool,
 }
 
 impl Approvals {
@@ -141,7 +147,11 @@ impl Approvals {
                 None => Ruling::OfferedIds(self.missing_ids(problem, entries)),
             });
         }
-        Decision { rulings, cleared: (!gravest.refuses()).then_some(Cleared { is_forced: false }) }
+
+        let allows_plain = problems.iter().any(|problem| {
+            matches!(problem.hazard_kind(), Some(HazardKind::EncryptionEnds | HazardKind::EncryptionUnchecked))
+        });
+        Decision { rulings, cleared: (!gravest.refuses()).then_some(Cleared { is_forced: false, allows_plain }) }
     }
 
     /// Returns what approves `problem`, if anything does.
@@ -230,12 +240,22 @@ impl Cleared {
     /// registry would refuse the approved change.
     #[must_use]
     pub fn forced(self) -> Self {
-        Self { is_forced: true }
+        Self { is_forced: true, ..self }
     }
 
     /// Returns whether the write skips the registry's own checks.
     pub fn is_forced(self) -> bool {
         self.is_forced
+    }
+
+    /// Returns whether the write ends an encryption with approval.
+    pub fn allows_plain(self) -> bool {
+        self.allows_plain
+    }
+
+    /// Returns whether the write skips any check of the registry. It must then land on the version that was judged.
+    pub fn skips_checks(self) -> bool {
+        self.is_forced || self.allows_plain
     }
 
     /// Returns the request that registers the schema in `body`.
@@ -259,7 +279,7 @@ impl Cleared {
     }
 
     fn permit<T>(self, call: Call<T>) -> Call<T> {
-        call.flag("force", self.is_forced)
+        call.flag("force", self.is_forced).flag("allowPlain", self.allows_plain)
     }
 }
 
@@ -270,6 +290,14 @@ impl Judged for Problem {
 
     fn harms(&self) -> Cow<'_, NamedHarms> {
         Cow::Owned(self.harms())
+    }
+
+    fn hazard_kind(&self) -> Option<HazardKind> {
+        match self {
+            Self::Exposure(hazard) | Self::NewKey(hazard) | Self::Hazard(hazard) => Some(hazard.kind),
+            Self::EncryptionUnjudged(_) => Some(HazardKind::EncryptionUnchecked),
+            _ => None,
+        }
     }
 }
 

@@ -12,11 +12,13 @@ mod comparing;
 mod gate;
 mod problem;
 mod search;
+mod target;
 
 pub use comparing::{Change, Earlier, Effort, Judge, Judgment, Standing, Unlisted};
 pub use gate::{Approval, Approvals, Cleared, Decision, Entries, Force, Judged, NoEntries, Ruling};
 pub use problem::{Against, Age, BrokenRule, Explained, Problem, Severity, WayPast};
 pub use search::{ChangeSearch, FoundChanges, FoundField};
+pub use target::Overreach;
 
 #[cfg(test)]
 mod tests;

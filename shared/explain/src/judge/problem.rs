@@ -1,5 +1,6 @@
 //! `Problem`, all that can be wrong with a schema change, and the one match that says which problems refuse it.
 
+use super::target::Overreach;
 use crate::explanation::Explanation;
 use crate::hazards::{Hazard, HazardKind};
 use registrar_api::Violation;
@@ -16,8 +17,12 @@ pub enum Problem {
     /// Valid records fail or are read as other values, although the compatibility check does not say so. The level is
     /// that of the subject.
     Loss(Explained, Level),
-    /// Clients would write a field as plain text that they have encrypted so far.
+    /// Clients would write a sensitive field as plain text, or with another key.
     Exposure(Hazard),
+    /// A key's schema gets a new version, whose id moves equal keys to other partitions.
+    NewKey(Hazard),
+    /// The write reaches something that was not meant.
+    Target(Overreach),
     /// A risk in the tags, rules or references that the schemas do not prove to be harmful.
     Hazard(Hazard),
     /// A broken lint rule that the caller has asked for.
@@ -133,7 +138,12 @@ impl Severity {
 impl From<Hazard> for Problem {
     fn from(hazard: Hazard) -> Self {
         match hazard.kind {
-            HazardKind::EncryptionEnds => Self::Exposure(hazard),
+            HazardKind::EncryptionEnds
+            | HazardKind::FieldExposed
+            | HazardKind::TagIgnored
+            | HazardKind::RuleEnds
+            | HazardKind::OtherKek => Self::Exposure(hazard),
+            HazardKind::KeyChanged => Self::NewKey(hazard),
             HazardKind::EncryptionUnchecked => Self::EncryptionUnjudged(hazard.message),
             _ => Self::Hazard(hazard),
         }
@@ -151,6 +161,8 @@ impl Problem {
             Self::Lint(BrokenRule { needs_edit: true, .. }) => Severity::Refuses(WayPast::Edit),
             Self::Break(_)
             | Self::OtherLanguage(..)
+            | Self::NewKey(_)
+            | Self::Target(_)
             | Self::Lint(_)
             | Self::ContentRule { is_forceable: true, .. }
             | Self::RefusedByRegistry(_)
@@ -168,7 +180,9 @@ impl Problem {
                 rule.harms.clone()
             }
             Self::Exposure(hazard) => NamedHarms::of_ended_encryption(&hazard.name),
+            Self::Target(overreach) => overreach.harms.clone(),
             Self::OtherLanguage(..)
+            | Self::NewKey(_)
             | Self::Hazard(_)
             | Self::ContentRule { found: None, .. }
             | Self::RefusedByRegistry(_)

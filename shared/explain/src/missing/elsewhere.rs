@@ -3,7 +3,7 @@
 
 use super::{FailedLookup, MAX_PLACES, MissCause, references};
 use crate::advice::Advice;
-use crate::hazards::encrypted_in;
+use crate::exposure::encrypted_in;
 use crate::registry::{Registry, users_of, visible};
 use registrar_client::view::Absence;
 use registrar_client::{calls, next_query};

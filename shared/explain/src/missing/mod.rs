@@ -7,9 +7,8 @@ pub(crate) mod mistakes;
 pub use id::unknown_id;
 
 use crate::advice::Advice;
-use crate::hazards::encryption_reminder;
+use crate::exposure::encryption_reminder;
 use crate::registry::{Registry, visible};
-use crate::tokens::tokens;
 use registrar_access::Action;
 use registrar_api::{RefusedRequest, SchemaString, Validation};
 use registrar_client::{Call, calls, view};
@@ -19,6 +18,7 @@ use registrar_formats::review::ProducerAdvice::{AutoRegister, DoNotNormalize, No
 use registrar_formats::review::{Mismatch, mismatch};
 use registrar_model::{Reference, SchemaType, Subject};
 use registrar_text::Command;
+use registrar_text::tokens;
 use serde_json::{Value, json};
 
 const MAX_VERSIONS: usize = 30;
@@ -137,7 +137,7 @@ impl FailedLookup {
     /// Returns the call that asks whether the registry would register the schema as it was sent, with or without `force`.
     pub fn dry_run(&self, force: bool) -> Call<Validation> {
         let mut body = self.body();
-        body["pending"] = json!({"force": force, "permittedWriter": true});
+        body["pending"] = json!({"force": force, "allowPlain": force, "permittedWriter": true});
         calls::rules::validate(&self.subject, body).flag("normalize", self.normalize)
     }
 

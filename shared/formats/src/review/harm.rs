@@ -37,6 +37,7 @@ pub(crate) enum HarmKind {
     Required,
     ReservationDropped,
     Size,
+    Target,
     Type,
 }
 
@@ -105,6 +106,12 @@ impl NamedHarms {
     pub fn of_ended_encryption(field: &str) -> Self {
         Self::of(vec![HarmKind::EncryptionEnds.at(field)], Direction::Backward)
     }
+
+    /// Returns the id by which a user approves that a write changes something about `element` from `old` to `new`, such
+    /// as the level of a subject.
+    pub fn of_target(element: &str, old: &str, new: &str) -> Self {
+        Self::of(vec![HarmKind::Target.change(element, old, new)], Direction::Backward)
+    }
 }
 
 impl HarmKind {
@@ -142,9 +149,11 @@ impl Harm {
     }
 
     /// Whether the id that approves this change is unique only within one schema file. That is so for a changed package
-    /// and for a place in a JSON document, which name no file, and for encryption, whose rules belong to one subject.
+    /// and for a place in a JSON document, which name no file, and for encryption and targets, which belong to one subject.
     fn is_of_one_file(&self) -> bool {
-        self.element.is_empty() || self.element.contains('#') || self.kind == HarmKind::EncryptionEnds
+        self.element.is_empty()
+            || self.element.contains('#')
+            || matches!(self.kind, HarmKind::EncryptionEnds | HarmKind::Target)
     }
 }
 

@@ -56,6 +56,10 @@ pub(crate) static NORMALIZE: Parameter =
     flag("normalize", "Whether the schema is normalized first. The configuration may ask for it as well.");
 pub(crate) static FORCE_REGISTER: Parameter =
     flag("force", "Whether the schema is stored without a compatibility check.");
+pub(crate) static ALLOW_PLAIN: Parameter = flag(
+    "allowPlain",
+    "Whether the schema is stored although a field that stays is no longer encrypted. Only in registrar.",
+);
 pub(crate) static STORED: Parameter = flag(
     "stored",
     "Whether to return only what is set in exactly this scope, without defaults. If nothing is set, the request fails, in every scope. It \

@@ -173,6 +173,10 @@ impl Registry for Api<'_> {
         self.parsed(subject.context(), &Content::try_from(schema).map_err(PageError::unfit)?, Strictness::Existing)
             .await
     }
+
+    fn unusable(&self, why: &str) -> PageError {
+        PageError::unfit(format!("The tags and rules cannot be read: {why}"))
+    }
 }
 
 fn parse(content: &Content, texts: &[NamedText], strictness: Strictness) -> Result<Schema, PageError> {

@@ -5,15 +5,22 @@ use crate::api::answers::{Content, Summary};
 use crate::comparison::{CheckRules, Comparison, ComparisonRequest};
 use crate::error::PageError;
 use crate::page::Page;
-use registrar_client::view::ScopeConfig;
+use registrar_client::view::{ConfigRules, ScopeConfig};
 use registrar_explain::Version;
+use registrar_explain::exposure::{
+    Exposures, Role, Sensitivity, StandingExposure, Surroundings, read_earlier_contracts,
+};
 use registrar_explain::hazards::{
     Contract, Hazard, HazardKind, InheritedRules, Rules, find_hazards, find_newly_encrypted, find_unfindable,
+    has_unselected_tag,
 };
-use registrar_explain::judge::Problem;
+use registrar_explain::judge::{Overreach, Problem};
 use registrar_formats::succession::Reach;
 use registrar_model::{Level, Metadata, Subject};
 use serde_json::{Value, json};
+
+/// The most earlier versions, and the most imports, whose rules a page reads.
+const MOST_READ: usize = 20;
 
 /// A schema, with the subject that it is meant for.
 #[derive(Clone, Copy)]
@@ -33,6 +40,8 @@ pub(super) struct Assessment {
     metadata: Option<Metadata>,
     pub(super) comparison: Comparison,
     pub(super) hazards: Vec<Hazard>,
+    /// The references that the subject would lose.
+    pub(super) overreach: Vec<Overreach>,
     /// The full names of the fields whose encryption begins.
     pub(super) newly_encrypted: Vec<String>,
 }
@@ -42,8 +51,8 @@ impl Assessment {
     pub(super) async fn of(page: &Page<'_>, new: Candidate<'_>) -> Result<Self, PageError> {
         let config = difference::config(page, new.subject).await?.unwrap_or_default();
         let level = difference::rules(page, &config).config.level.unwrap_or_else(|| level_in(new.summary));
-        let (metadata, comparison, hazards, newly_encrypted) = Default::default();
-        let mut assessment = Self { level, config, metadata, comparison, hazards, newly_encrypted };
+        let (metadata, comparison, hazards, overreach, newly_encrypted) = Default::default();
+        let mut assessment = Self { level, config, metadata, comparison, hazards, overreach, newly_encrypted };
 
         Box::pin(assessment.review_rules(page, new)).await?;
         assessment.comparison = match assessment.request(page, new) {
@@ -54,7 +63,9 @@ impl Assessment {
     }
 
     pub(super) fn problems(&self) -> Vec<Problem> {
-        self.comparison.problems.iter().cloned().chain(self.hazards.iter().cloned().map(Problem::from)).collect()
+        let hazards = self.hazards.iter().cloned().map(Problem::from);
+        let overreach = self.overreach.iter().cloned().map(Problem::Target);
+        self.comparison.problems.iter().cloned().chain(hazards).chain(overreach).collect()
     }
 
     /// Returns the request that compares `new` with the subject's versions, or `None` if it has none.
@@ -77,16 +88,23 @@ impl Assessment {
         let mut latest = None;
         if let Some(number) = new.summary.and_then(|summary| summary.latest_version) {
             let content = page.api.version(subject, number).await?.content;
+            if !content.references.is_empty() {
+                self.overreach = Overreach::references_lost(&content.schema, &new.content.schema);
+            }
             latest = Some((page.api.comparable(subject.context(), &content).await?, rules_of(&content)?));
         }
 
         let old_rules = latest.as_ref().map(|(_, rules)| rules);
-        let new_rules = rules_of(new.content)?.effective(old_rules, config).map_err(PageError::unfit)?;
+        let own = rules_of(new.content)?;
+        let config_rules = config.parse_rules().map_err(PageError::unfit)?;
+        let new_rules = config_rules.apply(&own, old_rules);
         let old = latest.as_ref().map(|(schema, rules)| Contract::from(schema).with_rules(rules));
         let contract = Contract::from(new.schema).with_rules(&new_rules);
         page.ui_request.admit(usize::MAX).await;
         self.hazards = find_hazards(Some(subject.name()), old, contract);
         self.newly_encrypted = find_newly_encrypted(old, contract);
+        let exposures = Box::pin(find_exposures(page, new, [&own, &new_rules], &config_rules, old)).await?;
+        self.hazards.extend(exposures);
         self.metadata.clone_from(&new_rules.metadata);
 
         let Some(old_rules) = old_rules else { return Ok(()) };
@@ -99,6 +117,43 @@ impl Assessment {
         }
         Ok(())
     }
+}
+
+/// Returns the exposures of `new` that its predecessor `old` does not show. It is sent with the rules `own`, and gets
+/// those `expected`. An exposure that exists already is only a risk.
+async fn find_exposures(
+    page: &Page<'_>,
+    new: Candidate<'_>,
+    [own, expected]: [&Rules; 2],
+    config: &ConfigRules,
+    old: Option<Contract<'_>>,
+) -> Result<Vec<Hazard>, PageError> {
+    let contract = Contract::from(new.schema).with_rules(expected);
+    let mut surroundings = Surroundings::default();
+    if has_unselected_tag(contract).unwrap_or(true) {
+        surroundings.read_scopes(&page.api, new.subject.context()).await?;
+    }
+    let references = &new.content.references[..new.content.references.len().min(MOST_READ)];
+    surroundings.read_imports(&page.api, new.subject, references).await?;
+    surroundings.read_keks(&page.api, expected).await?;
+    if old.is_none() {
+        surroundings.read_namesake(&page.api, new.subject).await?;
+    }
+
+    let mut numbers = Vec::new();
+    if let Some(summary) = new.summary.filter(|_| old.is_none_or(|old| !old.client_encryption().is_empty())) {
+        numbers.extend(summary.all_versions().into_iter().rev().take(MOST_READ));
+    }
+    let earlier = read_earlier_contracts(&page.api, new.subject, &numbers).await?;
+
+    let role = Role::of_name(new.subject.name());
+    let sensitivity = Sensitivity { role, own, layers: &[], config, expected, surroundings: &surroundings };
+    let Exposures { added, standing, .. } = sensitivity.find(old, contract, earlier).map_err(PageError::unfit)?;
+    let standing = standing.into_iter().map(|StandingExposure { description, reason, field }| {
+        let message = format!("{field} is not encrypted by {description}, because {reason}.");
+        Hazard::of_name(HazardKind::EncryptionAtRisk, field, message)
+    });
+    Ok(added.into_iter().chain(standing).collect())
 }
 
 /// Returns the problem of a schema that could not be assessed because of `error`.

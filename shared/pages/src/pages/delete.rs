@@ -4,7 +4,7 @@
 use crate::address::PageName;
 use crate::api::name_of;
 use crate::error::PageError;
-use crate::html::controls::{hidden, post, text_field};
+use crate::html::controls::{count_of, hidden, post, text_field};
 use crate::html::links;
 use crate::html::notice::{SuccessNotice, section_or_notice};
 use crate::page::{Page, PageResult};
@@ -12,7 +12,7 @@ use http::StatusCode;
 use maud::{Markup, html};
 use registrar_access::Action;
 use registrar_client::calls;
-use registrar_explain::hazards::LatestChange;
+use registrar_explain::exposure::LatestChange;
 use registrar_model::Subject;
 
 /// Asks the visitor to confirm the delete of a subject or version, and warns of its effects. The delete is permanent if
@@ -95,9 +95,14 @@ pub(super) async fn encryption_warning(
     version: Option<u32>,
 ) -> Result<Markup, PageError> {
     let change = Box::pin(LatestChange::by_removal(&page.api, subject, version)).await;
-    section_or_notice(
-        change.map(|change| html! { @if let Some(warning) = change.warning { p.notice.warn { samp { (warning) } } } }),
-    )
+    section_or_notice(change.map(|LatestChange { exposures, warning, .. }| {
+        let more = exposures.len().saturating_sub(1);
+        html! {
+            @if let Some(warning) = exposures.into_iter().next().map(|exposure| exposure.message).or(warning) {
+                p.notice.warn { samp { (warning) } @if more > 0 { " The same holds for " (count_of(more, "further field")) "." } }
+            }
+        }
+    }))
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
@@ -125,6 +130,13 @@ async fn delete(page: &Page<'_>) -> PageResult {
         return Err(PageError::invalid("Nothing was deleted: what you have typed is not the name of the subject."));
     }
     let is_permanent = page.fields.flag("permanent");
+    if !is_permanent {
+        let change = Box::pin(LatestChange::by_removal(&page.api, &subject, version)).await?;
+        if let Some(question) = super::exposure::unconfirmed(page, &change.exposures, &page.to_subject(&subject))? {
+            return Ok(question);
+        }
+    }
+
     let call = match version {
         Some(version) => calls::delete_version(name_of(&subject), version).read_as(),
         None => calls::delete_subject(name_of(&subject)),

@@ -191,12 +191,18 @@ pub(super) fn losses(
 /// Renders the tags and rules that do not fit a new schema, and the risks for its topic.
 fn hazards(page: &Page<'_>, assessment: &Assessment) -> Markup {
     let (mut exposures, mut warnings) = (Vec::new(), Vec::new());
+    let mut side_effects: Vec<_> = assessment.overreach.iter().map(|overreach| overreach.message.clone()).collect();
     for hazard in &assessment.hazards {
-        let refuses = Problem::from(hazard.clone()).severity().refuses();
-        if refuses { &mut exposures } else { &mut warnings }.push(hazard.message.clone());
+        let list = match Problem::from(hazard.clone()) {
+            Problem::NewKey(_) => &mut side_effects,
+            problem if problem.severity().refuses() => &mut exposures,
+            _ => &mut warnings,
+        };
+        list.push(hazard.message.clone());
     }
     html! {
-        (section(page, "Encryption that ends", &exposures))
+        (section(page, "Fields in plain text", &exposures))
+        (section(page, "What else would change", &side_effects))
         (section(page, "Warnings", &warnings))
         (section(page, "What producers need", encryption_note(&assessment.newly_encrypted).as_slice()))
     }
@@ -269,7 +275,7 @@ async fn find_advice(
         "references": references,
         "metadata": content.metadata,
         "ruleSet": content.rule_set,
-        "pending": {"permittedWriter": true},
+        "pending": {"permittedWriter": true, "allowPlain": true},
     });
     advice.confirm(&page.api, &calls::rules::validate(name_of(subject), body)).await?;
     for_caller(&page.api, &[], &mut advice.ways_out).await?;

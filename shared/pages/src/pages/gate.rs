@@ -17,7 +17,7 @@ use registrar_http::ErrorCode;
 use registrar_model::Subject;
 use serde_json::{Value, json};
 
-const ACCEPT_FIELD: &str = "accept";
+pub(super) const ACCEPT_FIELD: &str = "accept";
 
 /// A schema that is judged against its subject, with the registry's own verdict.
 pub(super) struct Judged<'a> {
@@ -63,7 +63,7 @@ pub(super) fn trial_body(content: &Content) -> Value {
         "references": content.references_json(),
         "metadata": content.metadata,
         "ruleSet": content.rule_set,
-        "pending": {"permittedWriter": true},
+        "pending": {"permittedWriter": true, "allowPlain": true},
     })
 }
 
@@ -81,7 +81,8 @@ impl<'a> Judged<'a> {
         let (validation, loss) = api.fetch_with_loss(trial.clone()).await?;
         let mut are_rules_forceable = false;
         if refusing(&validation).next().is_some() {
-            trial.body.get_or_insert_default()["pending"] = json!({"force": true, "permittedWriter": true});
+            trial.body.get_or_insert_default()["pending"] =
+                json!({"force": true, "permittedWriter": true, "allowPlain": true});
             are_rules_forceable = api.fetch_with_loss(trial).await?.0.is_valid;
         }
 
@@ -184,8 +185,7 @@ impl<'a> Judged<'a> {
 
     /// Returns the permission to write, or the error for a form whose findings the visitor has not confirmed.
     pub(super) fn cleared(&self, page: &Page<'_>) -> Result<Cleared, PageError> {
-        let approvals = page.fields.given(ACCEPT_FIELD).map(str::parse).transpose().map_err(PageError::invalid)?;
-        match self.decide(&approvals.unwrap_or_default()).cleared {
+        match self.decide(&posted_approvals(page)?).cleared {
             Some(cleared) if self.needs_force() => Ok(cleared.forced()),
             Some(cleared) => Ok(cleared),
             None => Err(self.refusal()),
@@ -211,11 +211,23 @@ impl<'a> Judged<'a> {
         let is_possible = !self.needs_force() || may_force || page.may_propose(&self.subject);
         html! {
             @if let Some(id) = self.decide(&Approvals::default()).offered_id().filter(|_| is_possible) {
-                label.choice {
-                    input type="checkbox" name=(ACCEPT_FIELD) value=(id);
-                    span { "I have read the findings, and this change is intended" }
-                }
+                (confirmation_box(&id))
             }
+        }
+    }
+}
+
+/// Returns the approvals of the posted form.
+pub(super) fn posted_approvals(page: &Page<'_>) -> Result<Approvals, PageError> {
+    Ok(page.fields.given(ACCEPT_FIELD).map(str::parse).transpose().map_err(PageError::invalid)?.unwrap_or_default())
+}
+
+/// Renders the box whose tick gives the approval `id`.
+pub(super) fn confirmation_box(id: &str) -> Markup {
+    html! {
+        label.choice {
+            input type="checkbox" name=(ACCEPT_FIELD) value=(id);
+            span { "I have read the findings, and this change is intended" }
         }
     }
 }

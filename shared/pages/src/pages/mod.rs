@@ -14,6 +14,7 @@ pub(crate) mod download;
 pub(crate) mod drafts;
 mod explained;
 pub(crate) mod exporters;
+mod exposure;
 mod gate;
 mod history;
 mod importers;

@@ -42,7 +42,7 @@ async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
     }
 
     // A confirmation holds only on top of the version that was compared.
-    let compared = cleared.is_forced().then(|| judged.latest_version());
+    let compared = cleared.skips_checks().then(|| judged.latest_version());
     let call =
         cleared.registration(&name_of(&subject), body).flag("normalize", normalize).with_each("ifLatest", compared);
     let notice =

@@ -10,6 +10,7 @@ use crate::page::{Page, PageResult};
 use maud::html;
 use registrar_access::Action;
 use registrar_client::{Transport, UndeleteStopped, calls, deleted_with_subject, undelete_versions};
+use registrar_explain::exposure::LatestChange;
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
@@ -91,6 +92,11 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let Some(versions) = versions.ok().filter(|versions| !versions.is_empty()) else {
         return show(page, Some(PageError::invalid("Choose at least one version."))).await;
     };
+    let change = Box::pin(LatestChange::by_undelete(&page.api, &subject, &versions)).await?;
+    if let Some(question) = super::exposure::unconfirmed(page, &change.exposures, &page.to_subject(&subject))? {
+        return Ok(question);
+    }
+
     let Err(UndeleteStopped { version, left, error }) =
         undelete_versions(&page.api, &name_of(&subject), &versions, false).await
     else {

@@ -1,7 +1,6 @@
 //! The settings page of a subject, a context, the default context or all contexts.
 
 mod content_rules;
-mod encryption;
 mod missed;
 
 use super::in_force::{self, MEMBERS, MemberKind};
@@ -22,6 +21,7 @@ use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::calls;
 use registrar_client::calls::Setting;
+use registrar_explain::exposure::by_configuration;
 use registrar_formats::json_text::indented;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Map, Value};
@@ -38,10 +38,6 @@ pub(crate) fn saved(page: &Page<'_>, scope: &Subject) -> Response<Bytes> {
 /// Shows the settings in force in a scope, a warning of where they have no effect, the forms that change them, and the
 /// content rules. `error` says why a posted form was refused.
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
-    show_with_notices(page, error, &Markup::default()).await
-}
-
-async fn show_with_notices(page: &Page<'_>, error: Option<PageError>, notices: &Markup) -> PageResult {
     let scope = scope(page);
     let in_force = in_force::of(page, &scope).await?;
     let config = ShownSetting::read(page, Setting::Config, &scope).await?;
@@ -66,7 +62,6 @@ async fn show_with_notices(page: &Page<'_>, error: Option<PageError>, notices: &
         error.as_ref(),
         &format!("Settings of {}", links::scope_name(&scope)),
         &html! {
-            (notices)
             (scope_links(page, &scope))
             (coverage_warning)
             h2 { "In force" }
@@ -214,22 +209,16 @@ fn explanation(level: Level) -> &'static str {
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let scope = scope(page);
-    let earlier = encryption::Earlier::read(page, &scope).await?;
-    if let Err(error) = store(page, &scope).await {
-        return show(page, Some(error.for_form()?)).await;
-    }
-
-    // Only this request knows what the change has ended, so it shows the page itself, without a redirect.
-    match earlier.warnings(page, &scope).await? {
-        Some(warnings) => show_with_notices(page, None, &warnings).await,
-        None => Ok(saved(page, &scope)),
+    match store(page, &scope).await {
+        Err(error) => show(page, Some(error.for_form()?)).await,
+        response => response,
     }
 }
 
 /// Saves the posted configuration of a scope, or removes the configuration if the form is empty. It fails if the stored
 /// one has changed since the form was shown. Only the members that differ are sent, because setting an alias needs a
 /// permission on its target. A scope's first configuration also takes over inherited values.
-async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
+async fn store(page: &Page<'_>, scope: &Subject) -> PageResult {
     let config = ShownSetting::read(page, Setting::Config, scope).await?;
     if !config.is_posted(page) {
         return Err(shown_setting::outdated());
@@ -253,17 +242,24 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
         }
     }
 
+    let exposures = Box::pin(by_configuration(&page.api, scope, (!is_form_empty).then_some(&update))).await?;
+    let way_back = page.to(PageName::Settings).with("scope", scope);
+    if let Some(question) = super::exposure::unconfirmed(page, &exposures, &way_back)? {
+        return Ok(question);
+    }
+
     if is_form_empty {
         // Remove the configuration, because an empty one would still hide the inherited one.
         if stored.is_some() {
             shown_setting::save(page, calls::reset(Setting::Config, scope)).await?;
         }
-        return Ok(());
+        return Ok(saved(page, scope));
     }
 
     // A scope's first configuration can hide the inherited one, so it takes over the inherited values.
     if stored.is_none() {
         registrar_client::carry_inherited(&page.api, &scope.to_string(), &mut update).await?;
     }
-    shown_setting::save(page, calls::set(Setting::Config, scope, update.into())).await
+    shown_setting::save(page, calls::set(Setting::Config, scope, update.into())).await?;
+    Ok(saved(page, scope))
 }

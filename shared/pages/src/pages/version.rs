@@ -14,6 +14,7 @@ use registrar_access::Action;
 use registrar_client::calls;
 use registrar_codecs::{SchemaId, SchemaKey, hex};
 use registrar_explain::affected;
+use registrar_explain::exposure::LatestChange;
 
 /// The longest example message, in hex, that gets a link to the decoder. A longer one would not fit into the URL.
 const MAX_LINKED_BYTES: usize = 2_000;
@@ -124,6 +125,12 @@ async fn example(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, Page
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let number = page.fields.needed("version")?;
-    page.api.change(calls::set_state(name_of(&subject), number, page.fields.text("state"))).await?;
+    let state = page.fields.text("state");
+    let change = Box::pin(LatestChange::by_state(&page.api, &subject, number, state)).await?;
+    if let Some(question) = super::exposure::unconfirmed(page, &change.exposures, &page.to_version(&subject, number))? {
+        return Ok(question);
+    }
+
+    page.api.change(calls::set_state(name_of(&subject), number, state)).await?;
     Ok(SuccessNotice::Saved.at(page.to_version(&subject, number)))
 }

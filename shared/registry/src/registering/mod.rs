@@ -8,6 +8,7 @@
 
 mod approve;
 mod commit;
+mod encryption;
 mod existing_version;
 mod forced;
 mod losses;

@@ -17,6 +17,8 @@ pub struct PendingWrites {
     pub policy: Option<Policy>,
     /// Whether the registration would be forced.
     pub force: bool,
+    /// Whether the registration would be allowed to end the encryption of a field.
+    pub allow_plain: bool,
     /// Whether the dry run assumes that the real registration is made by a principal who may approve drafts and force
     /// versions, so that the caller needs neither permission.
     pub by_permitted_writer: bool,

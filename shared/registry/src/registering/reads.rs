@@ -44,25 +44,26 @@ impl Registry {
         if registration.import.is_some() {
             return self.read_for_registration(registration).await;
         }
-        if !registration.needs_latest() {
+        let inherits = registration.needs_latest();
+        if !inherits {
             registration.inherit_contract(None)?;
-            return self.read_for_registration(registration).await;
         }
 
         let mut reads = self.read_for_registration(registration).await?;
-        let disabled = self.disabled_predecessor(&registration.state.subject, &registration.state.head).await?;
-        let latest = match (disabled, reads.latest.take()) {
-            (Some(row), _) => row.content,
-            (None, Some(mut row)) => {
-                self.fill_content(registration.state.subject.context(), &mut row).await?;
-                row.content
-            }
-            (None, None) => None,
-        };
-
-        if registration.inherit_contract(latest.as_ref())? {
-            reads = self.read_for_registration(registration).await?;
+        let mut latest = None;
+        if let Some(mut row) = reads.latest.take() {
+            self.fill_content(registration.state.subject.context(), &mut row).await?;
+            latest = row.content;
         }
+
+        if inherits {
+            let disabled = self.disabled_predecessor(&registration.state.subject, &registration.state.head).await?;
+            let predecessor = disabled.as_ref().map_or(latest.as_ref(), |row| row.content.as_ref());
+            if registration.inherit_contract(predecessor)? {
+                reads = self.read_for_registration(registration).await?;
+            }
+        }
+        registration.latest = latest;
         Ok(reads)
     }
 

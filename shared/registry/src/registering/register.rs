@@ -8,7 +8,7 @@
 //! 2. Look the schema up. Serializers mostly register what exists, and get their id here after one round trip.
 //! 3. Take the subject's lock in this process, and check the mode.
 //! 4. Number the new version, and read the versions that it must be compatible with.
-//! 5. Apply the content rules and the compatibility check, and look for lost data.
+//! 5. Apply the content rules and the compatibility check, and look for lost data and for an ended encryption.
 //! 6. Draw an id and commit.
 //!
 //! For example, two processes both read version 3 and prepare version 4. One commits. The other's condition on the
@@ -277,10 +277,11 @@ impl Registry {
             reads = self.read_for_registration(&registration).await?;
         }
 
-        // Step 5: content rules and compatibility can refuse. So can a proven misreading; other losses only warn.
+        // Step 5: content rules and compatibility can refuse. So can a proven misreading and an ended encryption.
         let warnings = Box::pin(self.check_content_rules(&mut registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
         let losses = self.check_compatible(&mut registration, std::mem::take(&mut reads.earlier_versions)).await?;
+        self.refuse_plain_text(&registration).await?;
         registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
 

@@ -48,6 +48,8 @@ pub(super) struct Registration<'a> {
     pub(super) config: EffectiveConfig,
     /// The schema in the form that is stored.
     pub(super) candidate: Candidate,
+    /// The subject's latest version, once it is read. It stays `None` for an import.
+    pub(super) latest: Option<SchemaContent>,
     /// The row that maps the schema to an existing version of the subject, as this attempt first read it.
     pub(super) lookup: FirstLookup,
     /// The hash of the request's schema, if this attempt has looked it up and found that no live version matches.
@@ -182,6 +184,7 @@ impl Registry {
             state,
             config,
             candidate,
+            latest: None,
             lookup: FirstLookup::Read(lookup),
             looked_for,
             targets,

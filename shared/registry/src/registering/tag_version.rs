@@ -63,7 +63,8 @@ impl Registry {
             incoming = incoming.tagged(&request.tags.edits())?;
         }
         let prepared = PreparedSchema { incoming, head_revision: Some(head.revision), normalize: Normalize::Never };
-        let options = RegisterOptions { force: request.force, ..RegisterOptions::default() };
+        let options =
+            RegisterOptions { force: request.force, allow_plain: request.allow_plain, ..RegisterOptions::default() };
         Box::pin(self.register_prepared(subject, &prepared, &copy, &options, retry_state)).await
     }
 

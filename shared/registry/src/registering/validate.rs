@@ -76,7 +76,8 @@ impl Registry {
         if pending.force && !pending.by_permitted_writer {
             self.require_permission(Action::RegisterUnchecked, Resource::Subject(subject))?;
         }
-        let options = RegisterOptions { force: options.force || pending.force, ..options };
+        let options =
+            RegisterOptions { force: options.force || pending.force, allow_plain: pending.allow_plain, ..options };
         Self { pending: Some(pending.into()), ..self.clone() }.validate(subject, request, options).await
     }
 

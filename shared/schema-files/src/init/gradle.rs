@@ -4,7 +4,7 @@
 //! `subject("orders-value", "avro/order.avsc")`.
 
 use super::listed::{ListedSubject, PluginSettings};
-use registrar_explain::{Token, tokens};
+use registrar_text::{Token, tokens};
 
 type Tokens<'a> = &'a [Token<'a>];
 

@@ -1,7 +1,7 @@
 //! Works out the parts of a subject's name: the full name of a schema's record, and the folder at which its path
 //! begins.
 
-use super::config::Project;
+use super::config::{Names, NamingError, Project};
 use super::imports::Reader;
 use crate::files::text::{Import, LinkedSchema, SchemaText};
 use crate::files::tree::with_slashes;
@@ -53,20 +53,41 @@ impl ImportRoots {
     }
 
     /// Returns the root folder of a schema's file, to which the path in its subject name is relative. For a Protobuf
-    /// file outside the configured roots, it is inferred from the imports or else from the package, so that it does not
-    /// depend on where the command is run.
+    /// file outside the configured roots, it is inferred from the imports or else from the package. In a project, it
+    /// does not depend on the paths of the command.
     pub(crate) fn root_of(&self, schema: &LinkedSchema, project: &Project, reader: &Reader<'_>) -> PathBuf {
+        let file = schema.own.path();
+        let root = self.known_root(schema, project).or_else(|| project.implied_root(file));
+        root.map_or_else(|| root_in_command(file, reader), Path::to_owned)
+    }
+
+    /// Returns the root that `registrar.toml` or the Protobuf files themselves show.
+    pub(crate) fn known_root<'a>(&'a self, schema: &'a LinkedSchema, project: &'a Project) -> Option<&'a Path> {
         let file = schema.own.path();
         let by_package = || before(file.parent()?, Path::new(&schema.outline().ok()?.namespace?.replace('.', "/")));
         let shown =
             || self.by_file.get(file).map(PathBuf::as_path).or_else(|| deepest(&self.all, file)).or_else(by_package);
-        let root = deepest(project.roots().iter().chain(project.include()), file)
+        deepest(project.roots().iter().chain(project.include()), file)
             .or_else(|| (schema.own.schema_type == SchemaType::Protobuf).then(shown).flatten())
-            .or_else(|| reader.roots.iter().map(PathBuf::as_path).find(|root| file.starts_with(root)));
-        // An import from outside all roots is named from the folder that it shares with the first.
-        let shared = || reader.roots[0].ancestors().find(|above| file.starts_with(above));
-        root.or_else(shared).unwrap_or(file).to_owned()
     }
+}
+
+/// Returns the folder of the command that holds `file`. An import from outside all of them is named from the folder
+/// that it shares with the first.
+pub(crate) fn root_in_command(file: &Path, reader: &Reader<'_>) -> PathBuf {
+    let root = reader.roots.iter().map(PathBuf::as_path).find(|root| file.starts_with(root));
+    let shared = || reader.roots[0].ancestors().find(|above| file.starts_with(above));
+    root.or_else(shared).unwrap_or(file).to_owned()
+}
+
+/// Returns the subjects that the entry of a schema gives it, if its path begins at `root`.
+pub(crate) fn subjects_by_entry(
+    schema: &LinkedSchema,
+    root: &Path,
+    reader: &Reader<'_>,
+) -> Result<Vec<String>, NamingError> {
+    let names = Names { path: &path_below(schema.own.path(), root), record: &|| record_of(schema) };
+    reader.project.subjects(&*schema.own, &reader.roots[0], &names)
 }
 
 pub(crate) fn path_below(file: &Path, root: &Path) -> String {

@@ -1,5 +1,4 @@
-//! Lets pulled Avro files refer to the files of their shared types, as `--keep-references` asks, and warns of the files
-//! that have those types inside.
+//! Lets pulled Avro files refer to the files of their shared types, as `--keep-references` asks.
 
 use super::{Pull, PulledFile};
 use crate::files::input::Syntax;
@@ -97,23 +96,17 @@ impl Pull<'_> {
         }
     }
 
-    /// Warns of the selected Avro subjects that have references, but whose new files have those types inside.
+    /// Warns of the selected Avro subjects whose new files have their shared types inside, although references were
+    /// asked for.
     pub(super) fn warn_of_whole_files(&self) {
         let whole_files = self.files.values().filter(|file| file.referring_text.is_some() && !file.is_kept);
         let subjects: BTreeSet<_> =
             whole_files.flat_map(|file| &file.subjects).filter(|subject| self.selection.contains(*subject)).collect();
-        if subjects.is_empty() || !(self.is_tree || self.keeps_references) {
-            return;
+        if self.keeps_references && !subjects.is_empty() {
+            self.reporter.warn(&format!(
+                "the Avro types that {} referred to are written inline, so an edit of such a type does not reach them; the folder has another version of it, or no single file for it",
+                count_and_name(&Vec::from_iter(subjects), "subjects", self.reporter)
+            ));
         }
-
-        let names = count_and_name(&Vec::from_iter(subjects), "subjects", self.reporter);
-        let remedy = if self.keeps_references {
-            "the folder has another version of such a type, or no single file for it"
-        } else {
-            "to keep references, pull into an empty folder with --keep-references"
-        };
-        self.reporter.warn(&format!(
-            "the Avro types that {names} referred to are written inline, so an edit of such a file ends its references; {remedy}"
-        ));
     }
 }

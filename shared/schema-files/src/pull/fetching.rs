@@ -2,14 +2,13 @@
 
 use super::{Pull, PulledFile, RequestedSchema};
 use crate::files::text::{LinkedSchema, SchemaText};
-use crate::review::{VERSION_PROPERTY, count_and_name, registered};
+use crate::project::config::contract::ContractTables;
+use crate::review::registered;
 use registrar_api::{SchemaReference, SchemaString};
 use registrar_client::{Failure, ReferencedVersion, Whole, calls};
 use registrar_formats::json_text::indented;
 use registrar_formats::{Schema, Strictness, parse};
 use registrar_model::{Reference, SchemaType, Subject};
-use serde_json::{Value, json};
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 impl Pull<'_> {
@@ -23,14 +22,19 @@ impl Pull<'_> {
         };
         let mut fetched = self.workers().each("fetching", selection.iter().enumerate(), fetch).await?;
         fetched.sort_by_key(|(position, _)| *position);
-        self.asked = fetched.into_iter().map(|(_, schema)| schema).collect();
-        self.selection = self.asked.iter().map(|schema| schema.own.subject.clone()).collect();
-
-        self.warn_of_contracts();
+        for (_, (schema, contract)) in fetched {
+            self.selection.insert(schema.own.subject.clone());
+            self.contracts.insert(schema.own.subject.clone(), contract);
+            self.asked.push(schema);
+        }
         Ok(())
     }
 
-    async fn fetch_requested(&self, subject: &Subject, version: &str) -> Result<RequestedSchema, Failure> {
+    async fn fetch_requested(
+        &self,
+        subject: &Subject,
+        version: &str,
+    ) -> Result<(RequestedSchema, ContractTables), Failure> {
         let located = |why: Failure| why.kind.because(format!("{subject}@{version}: {why}"));
         let call = calls::version(subject, version).read_as::<SchemaString<'static>>();
         let Whole { typed: response, json } = self.client.schema(call).await.map_err(located)?;
@@ -38,13 +42,13 @@ impl Pull<'_> {
 
         let referenced = self.client.referenced_versions(Some(&subject.to_string()), &response).await;
         let mut imports = Vec::new();
-        for ReferencedVersion { name, subject, version, schema, contract } in referenced.map_err(located)? {
+        for ReferencedVersion { name, subject, version, schema } in referenced.map_err(located)? {
             let file = self.file_of(&subject, &version.to_string(), schema).await?;
-            imports.push(PulledFile { file: name, has_contract: has_contract(&contract), ..file });
+            imports.push(PulledFile { file: name, ..file });
         }
 
-        let own = PulledFile { has_contract: has_contract(&json), ..self.file_of(subject, version, response).await? };
-        RequestedSchema::placed(language, own, imports)
+        let own = self.file_of(subject, version, response).await?;
+        Ok((RequestedSchema::placed(language, own, imports)?, ContractTables::of_version(&json)))
     }
 
     /// Returns the file for a fetched version, still without a path. `asked` is the version that was requested.
@@ -96,27 +100,4 @@ impl Pull<'_> {
         };
         Ok(format!("{}\n", text.trim_end()))
     }
-
-    fn warn_of_contracts(&self) {
-        let files = self.asked.iter().flat_map(RequestedSchema::files);
-        let sources: BTreeSet<_> = files.filter(|file| file.has_contract).map(|file| &file.source).collect();
-        if !sources.is_empty() {
-            self.reporter.warn(&format!(
-                "the metadata and rules of {} are not pulled: new versions of these subjects inherit them, but a push to another context or registry has none, not even a rule that encrypts, unless registrar.toml declares them; `registrar export --folder DIR --only SUBJECT` keeps them",
-                count_and_name(&Vec::from_iter(sources), "versions", self.reporter)
-            ));
-        }
-    }
-}
-
-/// Returns whether the JSON of a version has rules, or metadata that its author gave it.
-fn has_contract(version: &Value) -> bool {
-    has_authored_metadata(&version["metadata"]) || !version["ruleSet"].is_null()
-}
-
-/// Returns whether a version has metadata that its author gave it. This ignores the version property, which a registry
-/// itself adds to a text that is registered a second time.
-fn has_authored_metadata(metadata: &Value) -> bool {
-    !metadata.is_null()
-        && *metadata != json!({"properties": {VERSION_PROPERTY: metadata["properties"][VERSION_PROPERTY]}})
 }

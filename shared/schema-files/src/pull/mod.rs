@@ -4,6 +4,7 @@
 //! writes a level or policy that `pull` has recorded. `tests/integration/push/test_adoption.py` checks both.
 
 mod avro_references;
+mod contracts;
 mod destination;
 mod existing_files;
 mod fetching;
@@ -19,6 +20,7 @@ use crate::files::input::Syntax;
 use crate::files::text::SchemaText;
 use crate::files::tree::with_slashes;
 use crate::project::config::PulledChecks;
+use crate::project::config::contract::ContractTables;
 use crate::review::count_and_name;
 use destination::Destination;
 use registrar_client::Workers;
@@ -64,9 +66,6 @@ pub struct PulledFile {
     /// The registered text of an Avro schema with references, as long as `text` has their types inside instead.
     #[serde(skip)]
     referring_text: Option<String>,
-    /// Whether the version has metadata or rules, which no file holds.
-    #[serde(skip)]
-    has_contract: bool,
     /// The level and policy of the file's subjects, or `None` if they have not been read.
     #[serde(skip)]
     checks: Option<PulledChecks>,
@@ -105,6 +104,8 @@ pub struct Pull<'a> {
     asked: Vec<RequestedSchema>,
     /// The subjects that the user has selected. All other files are there only as imports.
     selection: HashSet<String>,
+    /// The metadata and rules of each selected subject, which are empty for most.
+    contracts: BTreeMap<String, ContractTables>,
     is_tree: bool,
     keeps_references: bool,
     /// Whether the user has asked for a version other than `latest`. Such a pull is not an update of the project.
@@ -217,6 +218,7 @@ impl<'a> Pull<'a> {
             files: BTreeMap::new(),
             asked: Vec::new(),
             selection: HashSet::new(),
+            contracts: BTreeMap::new(),
             is_tree: options.is_tree,
             keeps_references: options.keeps_references,
             has_numbered_version: false,

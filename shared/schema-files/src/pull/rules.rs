@@ -6,6 +6,7 @@ use crate::files::input::Syntax;
 use crate::files::text::{LinkedSchema, SchemaText};
 use crate::files::tree::relative;
 use crate::project::config::PulledRule;
+use crate::project::config::contract::ContractTables;
 use crate::project::config::toml_text;
 use crate::project::config::{Names, PROJECT_FILE, Project, PulledRules};
 use crate::project::subjects::record_of;
@@ -32,18 +33,24 @@ struct LocatedList {
     subjects: Option<Spanned<Vec<String>>>,
 }
 
+/// The subjects that the user has selected, each with its metadata and rules.
+type Selection = BTreeMap<String, ContractTables>;
+
 impl PulledFile {
     /// Returns the rule that gives this file its subjects. It is a copy if none of them is in `selection`.
-    fn rule(&self, selection: &HashSet<String>) -> PulledRule {
-        let is_copy = !self.subjects.is_empty() && !self.subjects.iter().any(|subject| selection.contains(subject));
-        PulledRule { subjects: self.subjects.clone(), is_copy, checks: self.checks.unwrap_or_default() }
+    fn rule(&self, selection: &Selection) -> PulledRule {
+        let is_copy = !self.subjects.is_empty() && !self.subjects.iter().any(|subject| selection.contains_key(subject));
+        let selected = self.subjects.iter().filter_map(|subject| selection.get_key_value(subject));
+        let contracts =
+            selected.filter(|(_, own)| !own.is_empty()).map(|(subject, own)| (subject.clone(), own.clone())).collect();
+        PulledRule { subjects: self.subjects.clone(), is_copy, checks: self.checks.unwrap_or_default(), contracts }
     }
 }
 
 /// Returns the rules of a new `registrar.toml`. If all selected subjects are in one context, it is the project's.
-fn first_rules(files: &[&PulledFile], selection: &HashSet<String>) -> PulledRules {
+fn first_rules(files: &[&PulledFile], selection: &Selection) -> PulledRules {
     let mut rules = PulledRules::default();
-    let contexts: HashSet<_> = selection.iter().map(|subject| Subject::parse(subject).context().clone()).collect();
+    let contexts: HashSet<_> = selection.keys().map(|subject| Subject::parse(subject).context().clone()).collect();
     if contexts.len() == 1 {
         rules.context = contexts.into_iter().find(|context| !context.is_default());
     }
@@ -120,7 +127,7 @@ impl Destination {
     pub(super) fn plan_rules(
         &mut self,
         files: &[&PulledFile],
-        selection: &HashSet<String>,
+        selection: &Selection,
         may_create: bool,
     ) -> Result<Option<(PathBuf, String)>, Failure> {
         let project = &self.search.project;
@@ -146,7 +153,7 @@ impl Destination {
         Ok(Some((path, text)))
     }
 
-    fn needs_project_file(&self, files: &[&PulledFile], selection: &HashSet<String>) -> bool {
+    fn needs_project_file(&self, files: &[&PulledFile], selection: &Selection) -> bool {
         // The default subject of a JSON Schema depends on the folder that is pushed.
         let is_json = |file: &PulledFile| Syntax::of(Path::new(&file.file)) == Some(Syntax::Json);
         files.iter().any(|file| is_json(file) || !self.keeps_subjects(file) || file.rule(selection).has_settings())
@@ -163,8 +170,8 @@ impl Destination {
     }
 
     /// Returns the text of the existing `registrar.toml` with the rules that the pulled files need. A file that an
-    /// author has edited only gets further rules at its end, and those only name subjects.
-    fn extended_text(&self, files: &[&PulledFile], selection: &HashSet<String>) -> String {
+    /// author has edited only gets further rules at its end, and those only name subjects with their metadata and rules.
+    fn extended_text(&self, files: &[&PulledFile], selection: &Selection) -> String {
         let project = &self.search.project;
         let top = project.folder().unwrap_or(&self.folder);
         let below = relative(&self.folder, top);
@@ -182,16 +189,18 @@ impl Destination {
             for (file, checks) in files.iter().filter_map(|file| Some((file, file.checks?))) {
                 rules.set_checks(&relative(&self.folder.join(&file.file), top), checks);
             }
+            rules.set_contracts(selection);
             return rules.to_text();
         }
 
-        for file in files.iter().filter(|file| !self.keeps_subjects(file)) {
-            // Only the first rule of a file counts.
-            if project.rule(&self.folder.join(&file.file), &self.folder).is_none() {
-                added.add_file(
-                    &file.file,
-                    PulledRule { subjects: self.names_in_rule(&file.subjects), ..PulledRule::default() },
-                );
+        // Only the first rule of a file counts.
+        for file in files.iter().filter(|file| project.rule(&self.folder.join(&file.file), &self.folder).is_none()) {
+            let (subjects, contracts): (Vec<_>, Vec<_>) = file.rule(selection).contracts.into_iter().unzip();
+            let contracts: Selection = self.names_in_rule(&subjects).into_iter().zip(contracts).collect();
+            let is_new_with_contract = !contracts.is_empty() && !file.is_of_project && self.is_pushed(&file.file);
+            if is_new_with_contract || !self.keeps_subjects(file) {
+                let subjects = self.names_in_rule(&file.subjects);
+                added.add_file(&file.file, PulledRule { subjects, contracts, ..PulledRule::default() });
             }
         }
         let mut rules = PulledRules::default();
@@ -229,21 +238,20 @@ impl Destination {
 
     /// Warns where the project's rules disagree with the selection on who owns a subject: of new imports that `push`
     /// would treat as the project's own, and of selected subjects whose files are copies.
-    pub(super) fn warn_of_other_owners(
-        &self,
-        files: &[&PulledFile],
-        selection: &HashSet<String>,
-        reporter: &dyn Reporter,
-    ) {
+    pub(super) fn warn_of_other_owners(&self, files: &[&PulledFile], selection: &Selection, reporter: &dyn Reporter) {
         let project = &self.search.project;
         let mut taken_over = Vec::new();
         let mut still_copies = Vec::new();
         for file in files.iter().filter(|file| self.is_pushed(&file.file)) {
             let path = self.folder.join(&file.file);
-            let (selected, others): (Vec<_>, Vec<_>) = file.subjects.iter().partition(|name| selection.contains(*name));
+            let (selected, others): (Vec<_>, Vec<_>) =
+                file.subjects.iter().partition(|name| selection.contains_key(*name));
+            if project.include().iter().any(|folder| path.starts_with(folder)) {
+                continue;
+            }
             if project.settings(&path, &self.folder).is_copy {
                 still_copies.extend(selected);
-            } else if !file.is_of_project && !project.include().iter().any(|folder| path.starts_with(folder)) {
+            } else if !file.is_of_project {
                 taken_over.extend(others);
             }
         }

@@ -100,7 +100,10 @@ impl Pull<'_> {
         }
         let files: Vec<_> = self.files.values().collect();
         // Without rules, two files with one record would have one subject, and could not even be checked.
-        let rules = destination.plan_rules(&files, &self.selection, self.is_tree || self.repeats_a_record())?;
+        // A shared type would get a second subject, and an encrypted field would be promoted as plain text.
+        let has_shared_types = self.keeps_references && files.iter().any(|file| !file.imported_sources.is_empty());
+        let needs_rules = self.is_tree || self.repeats_a_record() || has_shared_types || self.has_encryption();
+        let rules = destination.plan_rules(&files, &self.contracts, needs_rules)?;
 
         // Every target is checked first, so that a refusal leaves the folder as it was.
         for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
@@ -111,9 +114,10 @@ impl Pull<'_> {
         names::warn_of_case_collisions(&files, self.reporter);
         destination.warn_of_lost_subjects(&files, self.reporter);
         if self.is_tree {
-            destination.warn_of_other_owners(&files, &self.selection, self.reporter);
+            destination.warn_of_other_owners(&files, &self.contracts, self.reporter);
         }
         self.warn_of_whole_files();
+        self.warn_of_unrecorded_contracts(&destination);
         self.warn_of_other_levels(&destination);
 
         if let Some((path, text)) = rules {

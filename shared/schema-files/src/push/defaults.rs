@@ -1,9 +1,9 @@
 //! Warns of Protobuf defaults that a registry stores with another meaning than `protoc` gives them.
 
 use crate::project::graph::SchemaNode;
-use registrar_explain::tokens;
 use registrar_formats::review::{enums_with_moved_default, rounded_defaults};
 use registrar_model::SchemaType;
+use registrar_text::tokens;
 
 /// Returns a warning for each default value of a Protobuf file whose meaning changes when a registry stores the file.
 pub(super) fn changed_defaults(unit: &SchemaNode) -> Vec<String> {

@@ -68,8 +68,7 @@ impl Push<'_> {
         self.by_depth("checking", plan.changes(), async |step| Box::pin(self.try_out(step, &requests)).await).await?;
         let plan = plan.steps();
         self.warn_of_first_references(plan);
-        self.warn_of_lost_references(plan);
-        self.warn_of_published_copies(plan);
+        self.warn_of_embedded_documents(plan);
         self.explain_pulled_copies(plan);
         self.warn_of_namesake_files(plan);
         self.warn_of_logical_types(plan);
@@ -136,7 +135,13 @@ impl Push<'_> {
             self.check_version_property(step, passed.version);
         }
 
-        if step.adds_version() { self.judge(step, dry_run.as_ref()).await } else { Ok(()) }
+        if step.adds_version() {
+            return self.judge(step, dry_run.as_ref()).await;
+        }
+        if step.is_change() {
+            self.judge_settings(step).await;
+        }
+        Ok(())
     }
 
     /// Asks for a dry run of a step. If that shows that the registry has the schema already, the step is planned anew.
@@ -188,6 +193,7 @@ impl Push<'_> {
         if unit.settings.version.is_some() {
             pending["compatibility"] = Level::None.name().into();
         }
+        pending["allowPlain"] = true.into();
         pending["force"] = step.is_forced().into();
         pending["permittedWriter"] = self.options.is_dry_run.into();
         body["pending"] = pending;

@@ -1,129 +1,106 @@
 //! The warnings and notes of a push about encryption: rules without effect, missing key encryption keys, and newly
 //! encrypted fields.
 
-use super::foreign_rules::ForeignRuleSearch;
 use super::step::ReadBack;
-use super::{Action, Push, Step};
-use crate::project::config::Project;
-use crate::project::graph::SchemaNode;
-use crate::review::{IdleRules, RegistryRules, SubjectRules, UnappliedRules};
+use super::{Action, Coverage, Push, Step};
+use crate::review::{IdleRules, RegistryRules, SchemaRules, StandingExposures};
 use registrar_api::ErrorCode;
-use registrar_client::view::{self, Absence, ConfigRules, Rules, ScopeConfig, rule_name};
-use registrar_client::{ErrorKind, Failure, Transport, calls, scopes_above};
+use registrar_client::view::{Rules, ScopeConfig, rule_name};
+use registrar_client::{ErrorKind, Failure, Transport, calls};
+use registrar_explain::exposure::{Exposures, KEK_NAME, Role, Surroundings, may_create_kek, writes_plain_on_failure};
 use registrar_explain::hazards::{Contract, encryption_note, encryption_note_on, find_ignored_tags};
 use registrar_explain::{REGISTRY_FLAGS, SOURCE_FLAGS};
-use registrar_model::{ContextName, JavaString, Rule, Subject};
-use registrar_text::{Command, name_some};
+use registrar_model::Rule;
+use registrar_text::Command;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-
-const KEK_NAME: &str = "encrypt.kek.name";
-/// The parameters of an encryption rule that name a KMS key. If a rule has both, the first producer creates the key
-/// encryption key (KEK) if that is missing.
-const KMS_PARAMETERS: [&str; 2] = ["encrypt.kms.type", "encrypt.kms.key.id"];
-
-/// Returns a rule's parameter as clients find it: in the rule, or else in the properties of the metadata. An empty
-/// value gives `None`.
-fn parameter<'a>(rules: &'a Rules, rule: &'a Rule, name: &str) -> Option<&'a str> {
-    let own = rule.params.as_ref().and_then(|params| params.get(&JavaString::from(name)));
-    let value = own.map(String::as_str).or_else(|| rules.metadata.as_ref()?.property(name));
-    value.filter(|value| !value.is_empty())
-}
 
 /// Returns the data contract rules of a subject's `config` and of its `latest` version, and those that a new version of
 /// the file would get.
 ///
 /// Returns `None` if any of these rules cannot be parsed. The review of a new version reports that, and it must not
 /// stop the push of an unchanged file.
-pub(super) fn registry_rules(
-    unit: &SchemaNode,
-    latest: Option<&Value>,
-    config: &ScopeConfig,
-) -> Option<Box<RegistryRules>> {
+pub(super) fn registry_rules(step: &Step, latest: Option<&Value>, config: &ScopeConfig) -> Option<Box<RegistryRules>> {
     let latest = latest.map(Rules::from_json).transpose().ok()?;
     let config = config.rules().ok()?;
-    let expected = config.apply(&unit.settings.own_rules().ok()?, latest.as_ref());
+    let expected = config.apply(&step.settings.own_rules().ok()?, latest.as_ref());
     Some(Box::new(RegistryRules { config, expected, latest }))
 }
 
 /// Returns the phrase for a warning that says what producers do if they cannot run an encryption rule. The rule's
 /// action `onFailure` decides whether they fail or write plain text.
 fn failure_effect(rule: &Rule) -> &'static str {
-    // With two actions, the first is the one for writing.
-    let action = rule.on_failure.as_deref().and_then(|actions| actions.split(',').next());
-    if action == Some("NONE") { "will write plain text, because its onFailure is NONE" } else { "will fail" }
+    if writes_plain_on_failure(rule) { "will write plain text, because its onFailure is NONE" } else { "will fail" }
+}
+
+impl Step {
+    /// Returns whether producers may write records under this step's subject. Clients encrypt an imported field by the
+    /// rules of the importer.
+    fn may_carry_records(&self) -> bool {
+        self.neighbourhood.role != Some(Role::OnlyImported)
+    }
 }
 
 impl Push<'_> {
-    /// Names each sensitive field that the clients of a subject which carries records would write as plain text. For
-    /// the plan of a whole project, it also warns of the rules in force that select no field at all.
-    pub async fn review_encryption(
-        &self,
-        plan: &[Step],
-        project: &Project,
-        is_whole_project: bool,
-    ) -> Result<(), Failure> {
+    /// Names each sensitive field that stays plain text although no step adds that exposure. For the plan of a whole
+    /// project, it also warns of the rules in force that select no field at all.
+    pub async fn review_encryption(&self, plan: &[Step], coverage: Coverage) -> Result<(), Failure> {
         let renewed_subjects: HashSet<_> = plan.iter().filter(|step| step.adds_version()).map(Step::target).collect();
-        let carries_records = self.record_carriers(plan);
-        let mut foreign = ForeignRuleSearch::new(self, project, plan)?;
-        let mut enclosing_rules = HashMap::new();
-        let mut denied_scopes = BTreeSet::new();
-        let mut unapplied = UnappliedRules::default();
+        let mut scopes_by_context = HashMap::new();
+        let mut standing = StandingExposures::default();
         let mut idle = IdleRules::default();
 
         for step in plan {
-            let unit = &self.graph.units[step.unit];
+            let schema = &self.graph.units[step.unit].schema;
             let in_registry = step.registry_rules.as_deref();
-            // Clients encrypt an imported field by the rules of the importer, which is compared with all its imports.
-            let is_only_imported = !carries_records(step);
-            let has_unselected_tag = idle.add_file(&unit.schema, &unit.settings, in_registry, is_only_imported)?;
-            // The subject of a copy belongs to another team, whose project declares its rules.
-            if unit.settings.is_copy || is_only_imported {
+            let has_unselected_tag = idle.add_file(schema, &step.settings, in_registry, !step.may_carry_records())?;
+            if let Some(exposures) = &step.exposures {
+                standing.add(&step.file, exposures, self.register_command(step).as_ref());
                 continue;
             }
+            let Some(in_registry) = in_registry.filter(|_| step.may_carry_records()) else { continue };
 
             let target = step.target();
-            if has_unselected_tag && !enclosing_rules.contains_key(target.context()) {
-                let rules = self.read_enclosing_rules(target.context(), &mut denied_scopes).await;
-                enclosing_rules.insert(target.context().clone(), rules);
+            let scopes: &mut Option<Surroundings> = scopes_by_context.entry(target.context().clone()).or_default();
+            if has_unselected_tag && scopes.is_none() {
+                scopes.insert(Surroundings::default()).read_scopes(self.client, target.context()).await?;
             }
-            let register = self.register_command(step);
+
             let keeps_latest = step.action == Action::Unchanged && !renewed_subjects.contains(&target);
-            let foreign = foreign.for_step(step, has_unselected_tag, is_whole_project).await;
-            let place = in_registry.map(|rules| SubjectRules {
-                rules,
-                keeps_latest,
-                enclosing: enclosing_rules.get(target.context()).map_or(&[][..], Vec::as_slice),
-                register: register.as_ref(),
-                foreign: &foreign,
-            });
-            unapplied.add_file(&unit.schema, &unit.settings, place)?;
+            let exposures =
+                self.standing_exposures(step, in_registry, scopes.clone().unwrap_or_default(), keeps_latest)?;
+            standing.add(&step.file, &exposures, self.register_command(step).as_ref());
             if keeps_latest && step.version() == step.latest() {
                 self.warn_of_ignored_tags(step);
             }
         }
 
-        unapplied.report(self.options.reporter);
-        if is_whole_project {
-            idle.warn(&unapplied, self.options.reporter);
-        }
-        if !denied_scopes.is_empty() {
-            self.options.reporter.note(&format!(
-                "the encryption rules of {} are not compared with the tagged fields, because you may not read that configuration",
-                name_some(&Vec::from_iter(denied_scopes))
-            ));
+        standing.report(self.options.reporter);
+        if coverage == Coverage::WholeProject {
+            idle.warn(&standing, self.options.reporter);
         }
         Ok(())
     }
 
-    /// Returns a test of whether producers write records under a step's subject, or whether it only serves importers.
-    fn record_carriers(&self, plan: &[Step]) -> impl Fn(&Step) -> bool {
-        let imports = plan.iter().flat_map(|step| self.graph.units[step.unit].schema.imports.iter());
-        let imported: HashSet<_> = imports.map(|import| import.schema.identity()).collect();
-        move |step| {
-            let unit = &self.graph.units[step.unit];
-            unit.settings.is_for_records(&step.subject) || !imported.contains(&unit.schema.own.identity())
+    /// Returns the exposures of a step that adds no version. With `keeps_latest`, no other step adds one either.
+    fn standing_exposures(
+        &self,
+        step: &Step,
+        RegistryRules { config, expected, latest }: &RegistryRules,
+        surroundings: Surroundings,
+        keeps_latest: bool,
+    ) -> Result<Exposures, Failure> {
+        let denied_scopes = surroundings.denied_scopes.clone();
+        let (schema, settings) = (&self.graph.units[step.unit].schema, &step.settings);
+        let mut declared = SchemaRules { schema, settings, role: Role::Unknown, config, expected, surroundings };
+        declared.add_foreign(&step.neighbourhood.imports);
+        // In a push of some files, a subject may serve only importers that are not among them.
+        if step.neighbourhood.role == Some(Role::CarriesRecords) {
+            declared.add_project();
         }
+
+        let in_force = latest.as_ref().filter(|_| keeps_latest).unwrap_or(expected);
+        Ok(Exposures { denied_scopes, ..declared.find_standing(in_force)? })
     }
 
     /// Warns of the tags in an unchanged file that clients ignore. A new version has those warnings in its report.
@@ -150,30 +127,6 @@ impl Push<'_> {
         Some(command.flags(unit.is_normalized().then_some("--normalize")).flags(given_flags))
     }
 
-    /// Reads the rules of a context and of the whole registry, which a subject with its own configuration does not get.
-    /// If the caller may not read one of those two configurations, its name is added to `denied`.
-    async fn read_enclosing_rules(
-        &self,
-        context: &ContextName,
-        denied: &mut BTreeSet<String>,
-    ) -> Vec<(Subject, ConfigRules)> {
-        let mut found = Vec::new();
-        for scope in scopes_above(&Subject::new(context.clone(), "")) {
-            match self.client.call(view::config_in_force(&scope)).await.and_then(|config| config.rules()) {
-                Ok(rules) => found.push((scope, rules)),
-                Err(why) if Absence::is_missing(&why) => {}
-                Err(why) if why.is_forbidden() => {
-                    denied.insert(format!(":{}:", scope.context().as_str()));
-                }
-                Err(why) => self.options.reporter.note(&format!(
-                    "it is not known whether the encryption rules of :{}: reach these subjects: {why}",
-                    scope.context().as_str()
-                )),
-            }
-        }
-        found
-    }
-
     /// Warns of each encryption rule of the plan that names no key encryption key (KEK), and of each KEK that the
     /// registry lacks and that clients cannot create.
     pub async fn warn_of_missing_keks(&self, plan: &[Step]) {
@@ -181,11 +134,11 @@ impl Push<'_> {
         let mut without_kek = BTreeSet::new();
         for rules in plan.iter().filter_map(|step| Some(&step.registry_rules.as_ref()?.expected)) {
             for rule in rules.client_encryption() {
-                let Some(kek) = parameter(rules, rule, KEK_NAME) else {
+                let Some(kek) = rules.parameter(rule, KEK_NAME) else {
                     without_kek.insert((rule_name(rule), failure_effect(rule)));
                     continue;
                 };
-                if KMS_PARAMETERS.iter().any(|name| parameter(rules, rule, name).is_none()) {
+                if !may_create_kek(rules, rule) {
                     rule_by_kek.insert((kek, failure_effect(rule)), rule_name(rule));
                 }
             }
@@ -223,8 +176,7 @@ impl Push<'_> {
     /// Returns the note on the fields that the steps of `plan` which `count` start to encrypt in some topic. With
     /// `--verbose`, it names every field.
     fn note_on(&self, plan: &[Step], count: impl Fn(&Step) -> bool) -> Option<String> {
-        let carries_records = self.record_carriers(plan);
-        let steps = plan.iter().filter(|step| count(step) && carries_records(step));
+        let steps = plan.iter().filter(|step| count(step) && step.may_carry_records());
         let distinct_fields: BTreeSet<_> = steps.flat_map(|step| &step.newly_encrypted).cloned().collect();
         let fields = Vec::from_iter(distinct_fields);
         if self.options.reporter.is_verbose() && !fields.is_empty() {

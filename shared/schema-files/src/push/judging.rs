@@ -4,7 +4,8 @@ use super::step::{Clearance, Purpose};
 use super::{Push, Step};
 use crate::project::config::settings::Settings;
 use crate::review::{
-    Effect, Finding, ImportedFiles, Obstacle, Opinion, Outcome, Review, SubjectCheck, SubjectState, registered,
+    Effect, Finding, ImportedFiles, Neighbourhood, Obstacle, Opinion, Outcome, Review, SubjectCheck, SubjectState,
+    registered, weaker_level,
 };
 use registrar_access::Action::{RegisterSchema, UpdateConfig};
 use registrar_api::Validation;
@@ -31,7 +32,7 @@ impl Push<'_> {
     /// Returns the check of a step's file against its subject. Its settings have a level or a policy only if the step
     /// changes it; with neither, the registry can judge by its own configuration.
     pub(super) fn check_of<'c>(&'c self, step: &Step, state: &'c SubjectState, review: &'c Review) -> SubjectCheck<'c> {
-        let own = &self.graph.units[step.unit].settings;
+        let own = &step.settings;
         let settings =
             Settings { level: step.level.and(own.level), policy: step.policy.and(own.policy), ..own.clone() };
         SubjectCheck {
@@ -42,6 +43,11 @@ impl Push<'_> {
                 Purpose::Edit | Purpose::OwnSpelling(_) => Effect::Adds,
             },
             imports: Some(self.files_with_entries()),
+            neighbourhood: Neighbourhood {
+                problems: [step.neighbourhood.problems.clone(), step.overreach()].concat(),
+                keeps_references: step.referring.is_some(),
+                ..step.neighbourhood.clone()
+            },
             ..SubjectCheck::new(self.client, state, review).with_settings(settings)
         }
     }
@@ -60,6 +66,22 @@ impl Push<'_> {
         self.refuse_unforceable(&mut outcome, &step.subject, &step.file, unit.is_normalized());
         step.record(outcome);
         Ok(())
+    }
+
+    /// Judges a step that sets a level or a policy, and adds no version.
+    pub(super) async fn judge_settings(&self, step: &mut Step) {
+        let mut problems = step.overreach();
+        if step.level.is_some() {
+            problems.extend(weaker_level(&*self.state_of(step).await, &step.settings));
+        }
+        if problems.is_empty() {
+            return;
+        }
+
+        let schema = &self.graph.units[step.unit].schema;
+        let Outcome { report, cleared, .. } =
+            Outcome::without_version(&self.review, schema, step.settings.clone(), problems);
+        if cleared.is_some() { step.report = report } else { step.refuse(report) }
     }
 
     /// Refuses an approved break that the registry cannot force, and advises the commands that register it anyway.
@@ -85,31 +107,32 @@ impl Push<'_> {
         ];
     }
 
-    /// Returns the value of the query parameter `ifLatest` for a forced registration: the version that the file was
-    /// compared with, or 0 if the subject has none. This push itself may have written that version.
-    ///
-    /// It fails if another version is the latest by now, because nothing shows whether a server honours the parameter.
-    pub(super) async fn compared_version(&self, step: &Step) -> Result<u32, Failure> {
+    /// Returns the value of the query parameter `ifLatest`: the version that the file was compared with, or 0 if the
+    /// subject has none. This push itself may have written that version.
+    pub(super) fn compared_version(&self, step: &Step) -> u32 {
         let earlier_files = self.graph.earlier_versions(&self.graph.units[step.unit]);
         let of_copy = self.registrations.borrow().get(&step.target()).map(|(_, found)| found.version);
-        let compared = earlier_files
-            .filter_map(|place| self.registered_version(place, &step.subject))
-            .chain(of_copy)
-            .max()
-            .max(step.latest());
+        let written = earlier_files.filter_map(|place| self.registered_version(place, &step.subject)).chain(of_copy);
+        written.chain(step.latest()).max().unwrap_or_default()
+    }
 
-        if registered::latest(self.client, &step.target().to_string()).await?.map(|latest| latest.version) != compared {
-            return Err(ErrorKind::Conflict
-                .because("another writer has changed the subject since it was compared, so it is not forced"));
+    /// Fails if another version than the `compared` one is the latest by now. A forced registration needs that, because
+    /// nothing shows whether a server honours `ifLatest`.
+    pub(super) async fn confirm_latest(&self, step: &Step, compared: u32) -> Result<(), Failure> {
+        let latest = registered::latest(self.client, &step.target().to_string()).await?;
+        if latest.map_or(0, |latest| latest.version) == compared {
+            return Ok(());
         }
-        Ok(compared.unwrap_or_default())
+        Err(ErrorKind::Conflict
+            .because("another writer has changed the subject since it was compared, so it is not forced"))
     }
 }
 
 impl Step {
     /// Takes over the `outcome` of this step's judgment.
     pub(super) fn record(&mut self, outcome: Outcome) {
-        let Outcome { report, cleared, obstacle, newly_encrypted, .. } = outcome;
+        let Outcome { report, cleared, obstacle, newly_encrypted, exposures, .. } = outcome;
+        self.exposures = Some(exposures);
         let Some(cleared) = cleared else { return self.refuse(report) };
 
         self.clearance = match obstacle {

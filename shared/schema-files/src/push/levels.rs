@@ -45,11 +45,11 @@ impl Push<'_> {
         Ok(None)
     }
 
-    /// Warns if a step replaces the level `old` with one that lacks some of its checks. A new subject that merely
-    /// starts with another level than the default weakens nothing.
-    pub(super) fn warn_of_weaker_level(&self, step: &Step, old: Option<Level>, has_versions: bool) {
+    /// Warns if a new subject starts with a level that lacks some checks of the one that it would inherit, `old`. The
+    /// default level is nobody's choice.
+    pub(super) fn warn_of_weaker_first_level(&self, step: &Step, old: Option<Level>) {
         let Some((new, old)) = step.level.and_then(Level::parse).zip(old) else { return };
-        if new.checks_all_of(old) || (!has_versions && old == Level::Backward) {
+        if new.checks_all_of(old) || old == Level::Backward {
             return;
         }
 

@@ -7,10 +7,10 @@ mod defaults;
 mod dry_run;
 mod encryption;
 mod explicit_references;
-mod foreign_rules;
 mod judging;
 mod levels;
 mod named_files;
+mod neighbours;
 mod pending;
 mod plan;
 mod planning;
@@ -22,10 +22,12 @@ mod single;
 mod spelling;
 mod status;
 mod step;
+mod targets;
 mod warnings;
 mod writing;
 
 pub use explicit_references::GivenReference;
+pub use neighbours::Coverage;
 pub use plan::{Plan, PlanError, StepCounts};
 pub use single::{JudgedSubmission, Submission};
 pub use status::{FileStatus, FoundVersion};
@@ -128,11 +130,12 @@ impl<'a> Push<'a> {
         options: PushOptions,
     ) -> Result<Self, Failure> {
         let mut graph = read_files(tree, search, paths, options.reporter)?;
+        graph.mark_included_copies(&search.include, paths)?;
         let unused_copies = graph.unused_copies();
-        graph.mark_copies(search, Vec::new())?;
         graph.refuse_unreachable_imports();
         let push = Self { unused_copies, ..Self::of_graph(client, graph, options) };
         push.note_named_copies(paths);
+        push.refuse_only_copies(search)?;
         Ok(push)
     }
 
@@ -181,7 +184,7 @@ impl<'a> Push<'a> {
         let located = async |step: &mut Step| {
             work(&mut *step).await.inspect_err(|cause| {
                 let (file, subject) = (step.file.clone(), step.subject.clone());
-                first_error.get_or_init(|| PlanError::Step { file, subject, cause: cause.clone() });
+                first_error.get_or_init(|| PlanError { file, subject, cause: cause.clone() });
             })
         };
         let workers = Workers { count: self.options.parallel, reporter: self.options.reporter };
@@ -202,7 +205,10 @@ impl<'a> Push<'a> {
 
     fn body(&self, step: &Step) -> Value {
         let unit = &self.graph.units[step.unit];
-        let mut body = unit.settings.complete(unit.sent_text().request(&self.references(&step.subject, &unit.imports)));
+        let mut body = step.settings.complete(match &step.referring {
+            Some(referring) => referring.text.request(&referring.references),
+            None => unit.sent_text().request(&self.references(&step.subject, &unit.imports)),
+        });
         match step.purpose {
             Purpose::Restore(_) => body["version"] = revert::NEXT_VERSION.into(),
             Purpose::Inline(version) => body["version"] = version.into(),

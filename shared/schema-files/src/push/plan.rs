@@ -25,20 +25,14 @@ pub struct StepCounts {
 /// Why the plan of a push cannot be computed or carried out. A schema that the registry would refuse is no such error,
 /// but a refused step.
 #[derive(Clone, Debug, thiserror::Error)]
-pub enum PlanError {
-    /// A request for one file and subject has failed.
-    #[error("{file} as {subject}: {cause}")]
-    Step {
-        /// The name of the step's file in messages.
-        file: String,
-        /// The subject of the step.
-        subject: String,
-        /// The error of the request.
-        cause: Failure,
-    },
-    /// The registry's subjects cannot be listed.
-    #[error("{0}")]
-    Subjects(Failure),
+#[error("{file} as {subject}: {cause}")]
+pub struct PlanError {
+    /// The name of the failed step's file in messages.
+    pub file: String,
+    /// The subject of that step.
+    pub subject: String,
+    /// The error of the request.
+    pub cause: Failure,
 }
 
 impl Plan {
@@ -76,7 +70,6 @@ impl Plan {
 
 impl From<PlanError> for Failure {
     fn from(error: PlanError) -> Self {
-        let (PlanError::Step { cause, .. } | PlanError::Subjects(cause)) = &error;
-        cause.kind.because(error.to_string())
+        error.cause.kind.because(error.to_string())
     }
 }

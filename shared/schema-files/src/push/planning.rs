@@ -1,20 +1,20 @@
 //! Computes the plan of a push, by comparing each file and its settings with its subject in the registry.
 
 use super::step::LatestBefore;
-use super::warnings::find_embedded_references;
+use super::warnings::find_embedded_documents;
 use super::{Action, FileStatus, Plan, PlanError, Push, Step, encryption};
 use crate::project::graph::{SUBJECT_TAKEN, SchemaNode};
-use crate::review::{Finding, SchemaReport, SchemaResult, SubjectState};
+use crate::review::{Finding, ReferringText, SchemaReport, SchemaResult, SubjectState};
+use registrar_api::Schema;
 use registrar_client::{Failure, Whole};
 use registrar_model::{Level, Subject};
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::rc::Rc;
 
 impl Push<'_> {
     /// Compares the files with the registry, and returns what to do for each schema and subject, imports first. It
     /// writes nothing, and leaves the compatibility checks to [`Self::dry_run`].
     pub async fn plan(&mut self) -> Result<Plan, PlanError> {
-        self.keep_subjects_of_project().await.map_err(PlanError::Subjects)?;
         self.graph.refuse_shared_subjects();
 
         let mut steps = Vec::new();
@@ -24,35 +24,23 @@ impl Push<'_> {
             }
             let mut fault = take_fault(unit);
             for subject in unit.subjects.iter().take(if fault.is_some() { 1 } else { usize::MAX }) {
-                let mut step = Step::new(place, subject, &unit.schema.own.label);
+                let mut step = Step::new(place, subject, &unit.schema.own.label, unit.settings.for_subject(subject));
                 if let Some(report) = fault.take() {
                     step.refuse(report);
                 }
                 steps.push(step);
             }
         }
+        let imported = self.graph.imported_units();
+        for step in &mut steps {
+            step.neighbourhood.role = Some(self.role_of(step, &imported));
+        }
+
         steps.sort_by_cached_key(|step| (self.graph.units[step.unit].depth, step.subject.clone()));
         let open = steps.iter_mut().filter(|step| step.action != Action::Refused).collect();
         self.by_depth("comparing", open, async |step| self.compare(step).await).await?;
         refuse_shared_aliases(&mut steps, &self.graph.units);
         Ok(Plan { steps })
-    }
-
-    /// Gives each file that is named by its path the subject that a push of its whole project would give it, if the
-    /// registry has that subject. So a file keeps its subject when it is later pushed alone.
-    async fn keep_subjects_of_project(&mut self) -> Result<(), Failure> {
-        if self.graph.units.iter().all(|unit| unit.subject_in_project.is_none()) {
-            return Ok(());
-        }
-        let known: HashSet<_> = self.subjects_of_context().await?.into_iter().collect();
-        for unit in &mut self.graph.units {
-            if let Some(subject) = unit.subject_in_project.take()
-                && known.contains(&subject)
-            {
-                unit.subjects = vec![subject];
-            }
-        }
-        Ok(())
     }
 
     /// Compares a step's file and settings with its subject in the registry. It records in the step which level and
@@ -79,18 +67,30 @@ impl Push<'_> {
         let old_level = state.own_config().ok().and_then(|config| config.checks().level);
         let latest_response = state.latest_response.as_ref().map_err(Failure::clone)?.as_ref();
         let latest_json = latest_response.map(|response| &response.json);
-        step.registry_rules = encryption::registry_rules(unit, latest_json, &state.config.clone().unwrap_or_default());
+        if let Some(latest) = latest_json {
+            step.settings.adapt_to_latest(latest);
+        }
+        step.registry_rules = encryption::registry_rules(step, latest_json, &state.config.clone().unwrap_or_default());
 
-        self.warn_of_weaker_level(step, old_level, latest_response.is_some());
-        let Some(Whole { typed: latest, json: latest_json }) = latest_response else { return Ok(()) };
+        let Some(whole @ Whole { typed: latest, json: latest_json }) = latest_response else {
+            self.warn_of_weaker_first_level(step, old_level);
+            self.refuse_unclear_name(step);
+            return Ok(());
+        };
         step.before = Some(LatestBefore {
             number: latest.version,
             has_references: !latest.references.is_empty(),
-            embedded_references: find_embedded_references(unit, latest),
+            embedded_documents: find_embedded_documents(unit, latest),
         });
         step.action = Action::Update;
 
-        let status = Box::pin(self.status_of(step, latest)).await?;
+        let mut status = Box::pin(self.status_of(step, latest)).await?;
+        if status == FileStatus::Changed {
+            status = Box::pin(self.status_apart_from_opt_out(step, latest)).await?;
+        }
+        if status == FileStatus::Changed {
+            status = Box::pin(self.lookup(step).status_before_tags(whole)).await?;
+        }
         if unit.settings.version.is_some() && !unit.settings.is_copy {
             Box::pin(self.apply_status_in_series(step, status)).await?;
         } else {
@@ -112,10 +112,33 @@ impl Push<'_> {
             );
         }
         Box::pin(self.warn_of_violated_level(step, &state, old_level)).await;
-        if !step.adds_version() {
+        if step.adds_version() {
+            step.referring = Box::pin(ReferringText::find(self.client, &state, &unit.schema, &step.settings)).await?;
+        } else if !step.is_change() {
             step.state = None;
         }
         Ok(())
+    }
+
+    /// Returns the status of a changed file whose only change may be that it opts out of an encryption which its subject
+    /// does not have. That needs no new version, and the step then goes on without the opt-out.
+    async fn status_apart_from_opt_out(&self, step: &mut Step, latest: &Schema<'_>) -> Result<FileStatus, Failure> {
+        let stored = step.registry_rules.as_ref().and_then(|rules| rules.latest.as_ref());
+        let (Some(stored), Some(plain)) = (stored, step.settings.without_opt_outs()) else {
+            return Ok(FileStatus::Changed);
+        };
+        // Without any rule in the request, it would inherit those that the opt-out removes.
+        if plain.rules.is_none() && stored.all().any(|rule| !rule.disabled) {
+            return Ok(FileStatus::Changed);
+        }
+
+        let with_opt_out = std::mem::replace(&mut step.settings, plain);
+        let status = self.status_of(step, latest).await?;
+        if matches!(status, FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. }) {
+            return Ok(status);
+        }
+        step.settings = with_opt_out;
+        Ok(FileStatus::Changed)
     }
 }
 

@@ -30,7 +30,7 @@ impl Push<'_> {
             copies.filter(|own| named.contains(own.path())).map(|own| own.label.as_str()).collect();
         if !files.is_empty() {
             self.options.reporter.note(&format!(
-                "this push leaves out {}, because a file with `copy = true` in registrar.toml is pushed only with a schema that imports it; remove that line if this project is the owner",
+                "this push leaves out {}, because a copy is pushed only with a schema that imports it; if this project is the owner, remove `copy = true` from registrar.toml, or name the folder under `roots`",
                 count_and_name(&Vec::from_iter(files), "files", self.options.reporter)
             ));
         }
@@ -114,7 +114,7 @@ impl Push<'_> {
     async fn is_bundled(&self, step: &Step, latest: &Schema<'_>) -> Result<bool, Failure> {
         let unit = &self.graph.units[step.unit];
         let own = &unit.schema.own;
-        let has_more = !unit.imports.is_empty() || unit.settings.metadata.is_some() || unit.settings.rules.is_some();
+        let has_more = !unit.imports.is_empty() || step.settings.metadata.is_some() || step.settings.rules.is_some();
         if own.schema_type != SchemaType::Json || has_more {
             return Ok(false);
         }

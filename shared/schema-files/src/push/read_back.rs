@@ -111,7 +111,7 @@ impl Push<'_> {
         response: &Value,
     ) -> Result<(), Failure> {
         let unit = &self.graph.units[step.unit];
-        if unit.settings.rules.is_none() && unit.settings.metadata.is_none() && step.newly_encrypted.is_empty() {
+        if step.settings.rules.is_none() && step.settings.metadata.is_none() && step.newly_encrypted.is_empty() {
             return Ok(());
         }
         let stored = match self.stored_rules(&step.subject, new_version.version, response).await {
@@ -122,7 +122,7 @@ impl Push<'_> {
             }
         };
 
-        self.record_dropped(step, &stored)?;
+        Self::record_dropped(step, &stored)?;
         // Without the dropped parts, the schema may equal an existing version, and then nothing was written.
         let has_dropped_parts = step.has_dropped_encryption() || !step.dropped.is_empty();
         if has_dropped_parts && Some(new_version.version) <= step.latest() {
@@ -158,13 +158,13 @@ impl Push<'_> {
     /// Checks that the latest version of an unchanged file has the project's rules and metadata, so that a second push
     /// reports dropped ones as the first did. A missing encryption rule refuses the step.
     pub(super) fn check_unchanged(&self, step: &mut Step, latest: &Value) -> Result<(), Failure> {
-        let settings = &self.graph.units[step.unit].settings;
+        let settings = &step.settings;
         if !self.is_push_command || (settings.rules.is_none() && settings.metadata.is_none()) {
             return Ok(());
         }
 
         let stored = rules_of(latest, &step.subject)?;
-        self.record_dropped(step, &stored)?;
+        Self::record_dropped(step, &stored)?;
         if let ReadBack::LacksEncryption(rule) = &step.read_back {
             step.refuse_for(Finding::new("RULE_NOT_STORED", dropped_encryption(rule)));
         }
@@ -173,8 +173,8 @@ impl Push<'_> {
 
     /// Records in the step which of the project's rules and metadata the `stored` version lacks. Rules are compared by
     /// name, because `overrideRuleSet` may replace their contents.
-    fn record_dropped(&self, step: &mut Step, stored: &Rules) -> Result<(), Failure> {
-        let sent = self.graph.units[step.unit].settings.own_rules()?;
+    fn record_dropped(step: &mut Step, stored: &Rules) -> Result<(), Failure> {
+        let sent = step.settings.own_rules()?;
         for rule in sent.all().filter(|rule| stored.all().all(|kept| kept.name != rule.name)) {
             if is_encryption(rule) && !rule.disabled {
                 step.read_back = ReadBack::LacksEncryption(rule_name(rule).to_owned());

@@ -256,8 +256,9 @@ impl Push<'_> {
         let mut history = History { settings, ..History::new(unit.schema.clone(), earlier_of_major) };
         history.add_earlier_files(&self.graph.earlier_of_major(unit, true), level.is_transitive());
 
-        let check =
+        let mut check =
             SubjectCheck { effect: Effect::AddsToSeries(Box::new(history)), ..self.check_of(step, state, review) };
+        check.neighbourhood.predecessor = self.pending_files_before(step, &alignment).first().copied().cloned();
         Ok((Box::pin(check.decide(&unit.schema, opinion)).await?, crossing))
     }
 

@@ -11,8 +11,8 @@ use super::status::{FileLookup, FileStatus};
 use super::step::{Action, Step};
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
-use crate::review::SubjectCheck;
 use crate::review::registered::{self, cause_first};
+use crate::review::{ReferringText, SubjectCheck, SubjectState};
 use registrar_api::{RegisterSchemaResponse, SchemaReference, Validation};
 use registrar_client::{Call, ErrorKind, Failure, Transport, calls};
 use registrar_explain::missing::FailedLookup;
@@ -30,6 +30,10 @@ pub struct Submission<'a> {
     local: Vec<(String, usize)>,
     imports: Push<'a>,
     settings: Settings,
+    /// The form in which the schema keeps the references of the latest version, if it has their types inside.
+    referring: Option<ReferringText>,
+    /// Whether a registration has the project's metadata and rules, because a field would be plain text without them.
+    sends_contract: bool,
     /// The push that is planned, but never written, to check a numbered version file together with the earlier files
     /// of its series. It is `None` for other files.
     series: Option<Push<'a>>,
@@ -61,6 +65,9 @@ impl Submission<'_> {
     }
 
     fn pending_body(&self) -> Value {
+        if let Some(referring) = &self.referring {
+            return referring.text.request(&referring.references);
+        }
         let inlined = if self.is_inline() { self.schema.inlined() } else { None };
         inlined.as_ref().unwrap_or(&self.schema).own.request(&self.references())
     }
@@ -87,10 +94,13 @@ impl Submission<'_> {
     }
 
     async fn status_with(&self, settings: &Settings) -> Result<FileStatus, Failure> {
-        let Some(latest) = registered::latest(self.imports.client, &self.subject).await? else {
+        let call = calls::version(&self.subject, "latest");
+        let Some(latest) = registered::find_whole(self.imports.client, &self.subject, call).await? else {
             return Ok(FileStatus::Changed);
         };
-        Box::pin(self.lookup(&self.linked().await?, settings).status(&latest)).await
+        let mut settings = settings.clone();
+        settings.adapt_to_latest(&latest.json);
+        Box::pin(self.lookup(&self.linked().await?, &settings).status(&latest.typed)).await
     }
 
     /// Returns how this file relates to the subject's versions, as a push would see it. It also returns the imported
@@ -103,15 +113,32 @@ impl Submission<'_> {
         Ok((self.status_with(&self.settings).await?, edited_imports))
     }
 
-    /// Returns whether the project gives the file a level, a policy, metadata or rules. `push` sends those settings,
-    /// but `register` does not.
+    /// Returns whether the project gives the file a level, a policy, metadata or rules that only `push` sends.
     pub fn has_unsent_settings(&self) -> bool {
-        !matches!(self.settings, Settings { level: None, policy: None, metadata: None, rules: None, .. })
+        let Settings { level, policy, metadata, rules, .. } = &self.settings;
+        level.is_some() || policy.is_some() || (!self.sends_contract && (metadata.is_some() || rules.is_some()))
     }
 
-    /// Returns the file's settings without the level, policy, metadata and rules, which `register` does not send.
+    /// Returns the file's settings without those that `register` does not send.
     fn settings_of_registration(&self) -> Settings {
-        Settings { level: None, policy: None, metadata: None, rules: None, ..self.settings.clone() }
+        let settings = Settings { level: None, policy: None, ..self.settings.clone() };
+        if self.sends_contract { settings } else { Settings { metadata: None, rules: None, ..settings } }
+    }
+
+    /// Returns the body of the registration that was judged last, or `None` while the registry lacks an import.
+    pub fn judged_body(&self) -> Option<Value> {
+        self.body().map(|body| self.settings_of_registration().complete(body))
+    }
+
+    /// Adapts what is sent to the subject's latest version, as a push does.
+    async fn adapt_to(&mut self, state: &SubjectState) -> Result<(), Failure> {
+        if let Ok(Some(latest)) = &state.latest_response {
+            self.settings.adapt_to_latest(&latest.json);
+        }
+        if self.given.is_empty() {
+            self.referring = ReferringText::find(self.imports.client, state, &self.schema, &self.settings).await?;
+        }
+        Ok(())
     }
 
     /// Returns the request for a dry run of the registration that `check` judges.

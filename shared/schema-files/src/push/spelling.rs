@@ -21,7 +21,7 @@ impl Push<'_> {
             client: self.client,
             subject: &step.subject,
             file: &unit.schema,
-            settings: &unit.settings,
+            settings: &step.settings,
             body: self.are_registered(&unit.imports).then(|| self.body(step)),
             normalize: unit.is_normalized(),
         }

@@ -20,7 +20,7 @@ use crate::review::registered;
 use crate::review::{VERSION_PROPERTY, compare_spelling, has_java_strings, rules_of};
 use registrar_api::{ErrorCode, Schema};
 use registrar_client::view::{ConfigRules, Rules};
-use registrar_client::{ErrorKind, Failure, RegistryClient, Transport, calls};
+use registrar_client::{ErrorKind, Failure, RegistryClient, Transport, Whole, calls};
 use registrar_formats::review::{JAVA_STRING, Likeness};
 use registrar_model::{JavaString, SchemaType};
 use serde_json::{Value, json};
@@ -123,6 +123,29 @@ impl FileLookup<'_> {
             _ if self.settings.normalize == Some(true) && found.is_unnormalized => FileStatus::OnlyEquivalent(found),
             _ => status,
         })
+    }
+
+    /// Returns the status of a file that no lookup finds. It may still be the version to which `registrar tag` has added
+    /// tags, because a lookup inherits the metadata of the latest version, and a tagged copy has other metadata.
+    pub(super) async fn status_before_tags(&self, latest: &Whole<Schema<'_>>) -> Result<FileStatus, Failure> {
+        let is_copy = |version: &Value| !version["metadata"]["properties"][VERSION_PROPERTY].is_null();
+        let number = latest.typed.version;
+        if self.body.is_none() || !is_copy(&latest.json) || self.compare_with(number).await? == Likeness::Same {
+            return Ok(FileStatus::Changed);
+        }
+
+        let numbers = registered::numbers(self.client, self.subject, false).await?;
+        for number in numbers.into_iter().rev().filter(|earlier| *earlier < number) {
+            let call = calls::version(self.subject, number).flag("deleted", true);
+            let Some(version) = registered::find_whole(self.client, self.subject, call).await? else { break };
+            if self.compare_with(number).await? == Likeness::Same {
+                return Ok(FileStatus::Older(FoundVersion::of(&version.typed)));
+            }
+            if !is_copy(&version.json) {
+                break;
+            }
+        }
+        Ok(FileStatus::Changed)
     }
 
     /// Looks the file up in its subject. If a push would normalize it, the normalized form is tried first, so that the

@@ -1,10 +1,13 @@
 //! `Step`: what a push does with one file and subject, and the lines that report it.
 
 use super::status::FoundVersion;
+use crate::project::config::settings::Settings;
 use crate::review::{
-    Finding, GroupedWarnings, Obstacle, RegistryRules, SchemaReport, SchemaResult, Style, SubjectState, explained_lines,
+    Finding, GroupedWarnings, Neighbourhood, Obstacle, ReferringText, RegistryRules, SchemaReport, SchemaResult, Style,
+    SubjectState, explained_lines,
 };
 use registrar_client::Failure;
+use registrar_explain::exposure::Exposures;
 use registrar_explain::judge::Cleared;
 use registrar_model::Subject;
 use registrar_text::printable_line;
@@ -33,6 +36,13 @@ pub struct Step {
     pub(super) unit: usize,
     pub(super) subject: String,
     pub(super) file: String,
+    /// The file's settings, with the metadata and rules that are sent to this subject.
+    pub(super) settings: Settings,
+    pub(super) neighbourhood: Neighbourhood,
+    /// The form in which the file keeps the references of the latest version, if it has their types inside.
+    pub(super) referring: Option<ReferringText>,
+    /// The exposed fields that do not refuse the new version, once that is judged.
+    pub(super) exposures: Option<Exposures>,
     /// The subject that the registry really writes to, if `subject` is an alias.
     pub(super) alias_of: Option<Subject>,
     /// What the push does with the schema.
@@ -67,8 +77,8 @@ pub struct Step {
 pub(super) struct LatestBefore {
     pub(super) number: u32,
     pub(super) has_references: bool,
-    /// The types and documents that this version takes from references, and that the file has inside.
-    pub(super) embedded_references: Vec<String>,
+    /// The JSON documents that this version takes from references, and that the file has inside.
+    pub(super) embedded_documents: Vec<String>,
 }
 
 /// Why a step registers its file.
@@ -204,11 +214,15 @@ impl Written {
 }
 
 impl Step {
-    pub(super) fn new(unit: usize, subject: &str, file: &str) -> Self {
+    pub(super) fn new(unit: usize, subject: &str, file: &str, settings: Settings) -> Self {
         Self {
             unit,
             subject: subject.to_owned(),
             file: file.to_owned(),
+            settings,
+            neighbourhood: Neighbourhood::default(),
+            referring: None,
+            exposures: None,
             alias_of: None,
             action: Action::Create,
             level: None,
@@ -331,7 +345,7 @@ impl Step {
         }
     }
 
-    fn settings(&self) -> impl Iterator<Item = String> {
+    fn setting_names(&self) -> impl Iterator<Item = String> {
         let level = self.level.map(|level| format!("level {level}"));
         level.into_iter().chain(self.policy.map(|policy| format!("policy {policy}")))
     }
@@ -344,7 +358,7 @@ impl Step {
 
     /// Returns whether this step of a push is planned to write a version or a setting to the registry.
     pub fn is_change(&self) -> bool {
-        self.action != Action::Refused && (self.adds_version() || self.settings().next().is_some())
+        self.action != Action::Refused && (self.adds_version() || self.setting_names().next().is_some())
     }
 
     /// Returns the step's lines in the printed plan: one for each thing that it does, followed by its findings. There
@@ -352,7 +366,7 @@ impl Step {
     pub fn planned(&self, style: Style) -> Vec<String> {
         let Self { subject, file, .. } = self;
         let action = self.describe_action(style);
-        let settings = if self.is_change() { self.settings().collect() } else { Vec::new() };
+        let settings = if self.is_change() { self.setting_names().collect() } else { Vec::new() };
         let settings = settings.into_iter().map(|setting| format!("set the {setting}"));
         let restores = self.restores().map(|version| format!("the text of version {version} becomes the latest again"));
         let accepted = match &self.clearance {
@@ -396,7 +410,7 @@ impl Step {
         let numbers = self.found.map(|FoundVersion { version, id, .. }| format!("version {version}, id {id}"));
         let version = self.written.has_version().then(|| numbers.unwrap_or_else(|| "a version".to_owned()));
 
-        let mut parts = if self.written.has_settings() { self.settings().collect() } else { Vec::new() };
+        let mut parts = if self.written.has_settings() { self.setting_names().collect() } else { Vec::new() };
         parts.extend(version);
         (!parts.is_empty())
             .then(|| printable_line(&format!("wrote {}: {}", self.subject, parts.join(", "))).into_owned())

@@ -22,22 +22,16 @@ pub(super) fn first_references_warning(subjects: &[&str], reporter: &dyn Reporte
     )
 }
 
-/// Returns the Avro types and JSON documents that a subject's `latest` version takes from its references, and that the
-/// file defines itself. There are none if `inline = true` asks for that.
-pub(super) fn find_embedded_references(unit: &SchemaNode, latest: &Schema<'_>) -> Vec<String> {
+/// Returns the JSON documents that a subject's `latest` version takes from its references, and that the file embeds.
+pub(super) fn find_embedded_documents(unit: &SchemaNode, latest: &Schema<'_>) -> Vec<String> {
     let own = &unit.schema.own;
-    if latest.references.is_empty() || unit.is_inline || own.schema_type == SchemaType::Protobuf {
+    if latest.references.is_empty() || own.schema_type != SchemaType::Json {
         return Vec::new();
     }
 
-    // A latest version in another language uses no such names.
+    // A latest version in another language uses no such names. An embedded document has its URL as its id.
     let mut names = links(own.schema_type, &latest.schema).unwrap_or_default().needed;
-    if own.schema_type == SchemaType::Avro {
-        names.retain(|name| own.links.defined.contains(name));
-    } else {
-        // An embedded document has its URL as its id.
-        names.retain(|name| !own.links.needed.contains(name) && own.text.contains(&quoted(&own.resolved(name))));
-    }
+    names.retain(|name| !own.links.needed.contains(name) && own.text.contains(&quoted(&own.resolved(name))));
     names
 }
 
@@ -47,7 +41,7 @@ impl Push<'_> {
     /// A Protobuf serializer looks up each import without metadata or rules. It therefore gets the existing version
     /// that has none, and then fails to find the importing schemas that refer to the new version.
     pub(super) async fn warn_of_plain_import(&self, step: &Step) -> Result<(), Failure> {
-        let SchemaNode { schema, settings, .. } = &self.graph.units[step.unit];
+        let (schema, settings) = (&self.graph.units[step.unit].schema, &step.settings);
         let has_contract = settings.metadata.is_some() || settings.rules.is_some();
         let is_imported =
             || self.graph.units.iter().any(|unit| unit.imports.iter().any(|(_, import)| *import == step.unit));
@@ -95,19 +89,14 @@ impl Push<'_> {
         }
     }
 
-    /// Warns of each subject whose new version has a type inside that its latest version takes from a reference.
-    pub(super) fn warn_of_lost_references(&self, plan: &[Step]) {
+    /// Warns of each subject whose new version embeds a JSON document that its latest version refers to.
+    pub(super) fn warn_of_embedded_documents(&self, plan: &[Step]) {
         for step in plan.iter().filter(|step| step.adds_version()) {
-            let Some(before) = step.before.as_ref().filter(|before| !before.embedded_references.is_empty()) else {
+            let Some(before) = step.before.as_ref().filter(|before| !before.embedded_documents.is_empty()) else {
                 continue;
             };
-            let types = before.embedded_references.join(", ");
-            let is_avro = self.graph.units[step.unit].schema.own.schema_type == SchemaType::Avro;
-            let remedy = if is_avro {
-                "to keep the reference, write only the type's name, or else set `inline = true` in registrar.toml"
-            } else {
-                "to keep the reference, remove the embedded document"
-            };
+            let types = before.embedded_documents.join(", ");
+            let remedy = "to keep the reference, remove the embedded document";
             let alone = format!(
                 "{} loses its reference to {types}, because {} has that inside; {remedy}",
                 step.subject, step.file
@@ -117,23 +106,7 @@ impl Push<'_> {
         }
     }
 
-    /// Warns of each copy of another team's file that adds a version to a subject that has versions already.
-    pub(super) fn warn_of_published_copies(&self, plan: &[Step]) {
-        const REMEDY: &str =
-            "unless the owner agrees, ask the owner to push, or replace your copy with the owner's file";
-
-        let is_copy = |step: &&Step| self.graph.units[step.unit].settings.is_copy;
-        for step in plan.iter().filter(is_copy).filter(|step| step.adds_version() && step.latest().is_some()) {
-            let alone = format!(
-                "{} gets a new version from {}, which is a copy of another team's file; {REMEDY}",
-                step.subject, step.file
-            );
-            let of_many = format!("get new versions from copies of other teams' files; {REMEDY}");
-            self.warnings.add(&step.subject, alone, "subjects", of_many);
-        }
-    }
-
-    /// Says what to do about the pulled copies that are refused, or that equal an older version of their subjects.
+    /// Says what to do about the pulled copies that equal an older version of their subjects.
     pub(super) fn explain_pulled_copies(&self, plan: &[Step]) {
         let reporter = self.options.reporter;
         let files_with = |action: Action| {
@@ -145,11 +118,6 @@ impl Push<'_> {
             (!files.is_empty()).then(|| count_and_name(&Vec::from_iter(files), "files", reporter))
         };
 
-        if let Some(files) = files_with(Action::Refused) {
-            reporter.warn(&format!(
-                "another team owns {files}, of which this project has only a copy; ask the owner to push the change, or replace your copy with the owner's file"
-            ));
-        }
         if let Some(files) = files_with(Action::Older) {
             reporter.note(&format!(
                 "the owner has a newer version of {files}, and your schemas keep importing the older one; to move them, run `registrar pull SUBJECT --replace` beside registrar.toml"

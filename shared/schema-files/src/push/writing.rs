@@ -1,7 +1,7 @@
 //! Carries out the plan of a push: sets levels and policies, and registers the new versions.
 
-use super::{FoundVersion, Plan, PlanError, Push, Registration, Step};
-use crate::review::registered::cause_first;
+use super::{FileStatus, FoundVersion, Plan, PlanError, Push, Registration, Step};
+use crate::review::registered::{self, cause_first};
 use crate::review::{SchemaResult, force_if_refused};
 use http::StatusCode;
 use registrar_client::{ErrorKind, Failure, Transport};
@@ -58,15 +58,31 @@ impl Push<'_> {
         self.register(step, registration, cleared).await
     }
 
+    /// Ends a step whose subject another writer has changed since it was judged. That is an error, unless the other has
+    /// sent the same schema.
+    async fn yield_to_other_writer(&self, step: &mut Step) -> Result<(), Failure> {
+        if let Some(latest) = registered::latest(self.client, &step.subject).await?
+            && let FileStatus::Latest(version) = Box::pin(self.lookup(step).status(&latest)).await?
+        {
+            self.keep_version(step, version);
+            return Ok(());
+        }
+        Err(ErrorKind::Conflict.because("another writer has changed the subject since it was compared"))
+    }
+
     /// Sends a step's registration, records the resulting version, and checks what the registry has stored.
     ///
     /// If a version differs from the file only in spelling, and the caller may not write to the subject, the step uses
     /// that version instead of failing.
     async fn register(&self, step: &mut Step, registration: Registration, cleared: Cleared) -> Result<(), Failure> {
-        let compared_version = if cleared.is_forced() { Some(self.compared_version(step).await?) } else { None };
+        let compared_version = self.compared_version(step);
+        if cleared.is_forced() {
+            self.confirm_latest(step, compared_version).await?;
+        }
+
         let call = cleared
             .registration(&step.subject, registration.body.clone())
-            .with_each("ifLatest", compared_version)
+            .with("ifLatest", compared_version)
             .flag("normalize", registration.is_normalized);
         let response = match (self.client.call(call.whole()).await, step.equivalent()) {
             (
@@ -75,6 +91,9 @@ impl Push<'_> {
             ) => {
                 self.keep_equivalent(step, equivalent, &message);
                 return Ok(());
+            }
+            (Err(Failure { kind: ErrorKind::Refused { status: StatusCode::PRECONDITION_FAILED, .. }, .. }), _) => {
+                return self.yield_to_other_writer(step).await;
             }
             (response, _) => response.map_err(cause_first)?.json,
         };

@@ -22,6 +22,7 @@ pub(super) static PENDING: Type = Type {
             "The policy that the subject would have.",
         ),
         nullable("force", Flag, "Whether the registration would have `force=true`."),
+        nullable("allowPlain", Flag, "Whether the registration would have `allowPlain=true`."),
         nullable("permittedWriter", Flag, "Whether another principal would register, who may approve and force."),
     ],
 };
@@ -48,6 +49,7 @@ pub(crate) fn read(body: Value<'_>, context: &ContextName) -> Result<Option<Pend
             level: members.get("compatibility", |name| choice(name, Level::parse))?,
             policy: members.get("compatibilityPolicy", |name| choice(name, Policy::parse))?,
             force: members.get("force", boolean)?.unwrap_or_default(),
+            allow_plain: members.get("allowPlain", boolean)?.unwrap_or_default(),
             by_permitted_writer: members.get("permittedWriter", boolean)?.unwrap_or_default(),
         }))
     })

@@ -54,5 +54,6 @@ pub(crate) fn request(value: Value<'_>) -> Result<TagRequest, BodyError> {
         rules_to_merge: members.get("rulesToMerge", rule_set::read)?,
         rules_to_remove: members.get("rulesToRemove", |value| list(value, string))?,
         force: false,
+        allow_plain: false,
     })
 }

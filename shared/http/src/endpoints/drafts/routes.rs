@@ -7,7 +7,9 @@ use crate::endpoints::common::answers::show_registered;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::timeout::REGISTER as REGISTER_TIMEOUT;
 use crate::protocol::dry_run::NO_DRY_RUN;
-use crate::protocol::parameters::{CURSOR, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, SUBJECT_PREFIX};
+use crate::protocol::parameters::{
+    ALLOW_PLAIN, CURSOR, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, SUBJECT_PREFIX,
+};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Integer, List, Named};
 use crate::protocol::warnings;
@@ -159,7 +161,7 @@ pub(crate) static APPROVE: Route = Route::post(
 )
 .writes()
 .timeout(REGISTER_TIMEOUT)
-.query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN])
+.query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &ALLOW_PLAIN, &NO_DRY_RUN])
 .errors(&[
     ContentRuleBroken, Disabled,
     OwnDraft,
@@ -177,6 +179,7 @@ async fn approve(call: Call) -> HandlerResult {
         normalize: call.query.flag(&NORMALIZE),
         format: call.query.text(&FORMAT),
         force: call.query.flag(&FORCE_REGISTER),
+        allow_plain: call.query.flag(&ALLOW_PLAIN),
         ..RegisterOptions::default()
     };
     let registered = call.registry().approve_draft(&call.subject(), number(&call)?, &options).await?;

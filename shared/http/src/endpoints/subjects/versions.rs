@@ -8,7 +8,8 @@ use crate::endpoints::common::timeout::{DELETE_VERSION, REGISTER as REGISTER_TIM
 use crate::protocol::conditions::{IF_ID, IF_LATEST, IF_MODE};
 use crate::protocol::dry_run::NO_DRY_RUN;
 use crate::protocol::parameters::{
-    CURSOR, DELETED, FIND_TAGS, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, PERMANENT, REFERENCE_FORMAT,
+    ALLOW_PLAIN, CURSOR, DELETED, FIND_TAGS, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, PERMANENT,
+    REFERENCE_FORMAT,
 };
 use crate::protocol::shape::Shape::{Integer, List, Named};
 use crate::protocol::{operation_id, warnings};
@@ -70,7 +71,7 @@ pub(crate) static REGISTER: Route = Route::post(
 .details("If the subject already has the schema, its version is returned and nothing is written. For that, `readSubject` is enough.")
 .writes()
 .timeout(REGISTER_TIMEOUT)
-.query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN, &IF_ID, &IF_LATEST, &IF_MODE])
+.query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &ALLOW_PLAIN, &NO_DRY_RUN, &IF_ID, &IF_LATEST, &IF_MODE])
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
 .with_state_headers()
 .errors(&[
@@ -102,6 +103,7 @@ async fn register(call: Call) -> HandlerResult {
         normalize: call.query.flag(&NORMALIZE),
         format: call.query.text(&FORMAT),
         force: call.query.flag(&FORCE_REGISTER),
+        allow_plain: call.query.flag(&ALLOW_PLAIN),
         ..RegisterOptions::default()
     };
     let text = request.schema.clone();
@@ -257,7 +259,7 @@ pub(crate) static TAG: Route = Route::post(
 )
 .writes()
 .timeout(REGISTER_TIMEOUT)
-.query(&[&FORCE_REGISTER, &NO_DRY_RUN, &IF_LATEST])
+.query(&[&FORCE_REGISTER, &ALLOW_PLAIN, &NO_DRY_RUN, &IF_LATEST])
 .body(
     &TAG_REQUEST,
     r#"{"tagsToAdd":[{"schemaEntity":{"entityPath":"Order.id","entityType":"sr_field"},"tags":["PII"]}]}"#,
@@ -278,8 +280,11 @@ pub(crate) static TAG: Route = Route::post(
 ]);
 
 async fn tag(call: Call) -> HandlerResult {
-    let request =
-        TagRequest { force: call.query.flag(&FORCE_REGISTER), ..call.read("tagSchema.request", tags::request)? };
+    let request = TagRequest {
+        force: call.query.flag(&FORCE_REGISTER),
+        allow_plain: call.query.flag(&ALLOW_PLAIN),
+        ..call.read("tagSchema.request", tags::request)?
+    };
     let registered = call.registry().tag_version(&call.subject(), call.version()?, request).await?;
     Ok(HandlerOutput { warning: warnings::about_losses(&registered), ..json(&show_registered(&registered))? })
 }

@@ -1,13 +1,12 @@
 //! `Project`: a loaded `registrar.toml`, which says which files count, and gives each its subjects and settings.
 
 pub(crate) mod accept;
-mod contract;
+pub(crate) mod contract;
 mod corrections;
 mod globs;
 mod matching;
 mod pulled_rules;
 mod rule;
-pub(crate) mod rule_layer;
 mod rule_layers;
 mod rule_table;
 pub(crate) mod settings;
@@ -28,10 +27,11 @@ use accept::{AcceptList, Acceptance};
 use globs::{GlobIndex, RelativePath};
 use registrar_client::{ErrorKind, Failure};
 use registrar_explain::SettingPlace;
+use registrar_explain::exposure::RuleLayer;
 use registrar_model::{ContextName, Level, SchemaType, Subject};
 use registrar_settings::declared;
 use rule::{RuleTarget, SubjectRule};
-use rule_layer::RuleLayer;
+use rule_layers::ProjectRules;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use settings::{LintExemptions, PolicyName, Settings};
@@ -67,6 +67,12 @@ struct Section {
     /// an environment.
     #[serde(skip)]
     unmerged_layers: Option<Vec<RuleLayer>>,
+    /// The context that the chosen environment itself names.
+    #[serde(skip)]
+    chosen_context: Option<ContextName>,
+    /// How many of the `subjects` entries are those of the chosen environment. They come first.
+    #[serde(skip)]
+    environment_entries: usize,
     subjects: Vec<SubjectRule>,
     accept: Vec<Acceptance>,
     environments: BTreeMap<String, Self>,
@@ -93,6 +99,7 @@ pub struct Project {
     text: String,
     environment: Option<String>,
     accept_list: OnceLock<Arc<AcceptList>>,
+    project_rules: OnceLock<Arc<ProjectRules>>,
     /// The patterns that the user has given with `--exclude` on the command line.
     excluded: Vec<Glob>,
     /// An index of the `exclude` patterns of `registrar.toml`, followed by those of the command line.
@@ -164,6 +171,8 @@ impl Section {
         self.accept.extend(over.accept);
         Self {
             roots: if over.roots.is_empty() { self.roots } else { over.roots },
+            chosen_context: over.context.as_ref().map(|context| context.0.clone()),
+            environment_entries: over.subjects.len(),
             context: over.context.or(self.context),
             level: over.level.or(self.level),
             policy: over.policy.or(self.policy),
@@ -350,11 +359,16 @@ impl Project {
         &self.section.roots
     }
 
-    /// Returns the path of `file` relative to the folder of `registrar.toml`. Returns `None` if the project has
-    /// `roots`, or if the file is not in a project's folder.
-    pub(crate) fn path_without_roots(&self, file: &Path) -> Option<String> {
-        let below = file.strip_prefix(self.folder.as_ref()?).ok()?;
-        self.roots().is_empty().then(|| with_slashes(below))
+    /// Returns the folder of `registrar.toml`, if that stands in for `roots`, and holds `file`.
+    pub(crate) fn implied_root(&self, file: &Path) -> Option<&Path> {
+        self.folder().filter(|folder| self.roots().is_empty() && file.starts_with(folder))
+    }
+
+    /// Returns whether a folder of `include` holds `file`, and no root at or below that folder does.
+    fn includes_as_copy(&self, file: &Path) -> bool {
+        let is_own =
+            |folder: &PathBuf| self.roots().iter().any(|root| root.starts_with(folder) && file.starts_with(root));
+        self.include().iter().any(|folder| file.starts_with(folder) && !is_own(folder))
     }
 
     pub(crate) fn include(&self) -> &[PathBuf] {
@@ -384,8 +398,10 @@ impl Project {
         self.section.environments.values().chain([&self.section]).any(|section| section.context.is_some())
     }
 
-    /// Sets the context of the project's subjects, unless `registrar.toml` names one.
-    pub fn set_default_context(&mut self, context: ContextName) {
+    /// Keeps the project's changes within a `context` that the registry's URL names. It becomes the context of the
+    /// project's subjects, unless `registrar.toml` names one.
+    pub fn choose_context(&mut self, context: ContextName) {
+        self.section.chosen_context = Some(context.clone());
         self.section.context.get_or_insert(Context(context));
     }
 
@@ -499,6 +515,14 @@ impl Project {
         Some(SettingPlace::Project(self.label()?, setting.map(|found| self.line_of(found))))
     }
 
+    fn has_entry_of_environment(&self, target: RuleTarget<'_>, root: &Path) -> bool {
+        self.section.environment_entries > 0
+            && self
+                .matching_rules(target, root)
+                .first()
+                .is_some_and(|&position| position < self.section.environment_entries)
+    }
+
     /// Returns the settings of a file or Avro type. Those of its first matching rule override the project's defaults.
     pub(crate) fn settings<'a>(&self, target: impl Into<RuleTarget<'a>>, root: &Path) -> Settings {
         let target = target.into();
@@ -530,10 +554,14 @@ impl Project {
             version: self.version_of(file, root),
             metadata: merged(defaults.metadata.clone(), rule.and_then(|rule| rule.metadata.clone())),
             rules: merged(defaults.rules.clone(), rule.and_then(|rule| rule.rules.clone())),
+            contracts: rule.map(|rule| rule.contracts.clone()).unwrap_or_default(),
+            is_pulled: rule.is_some_and(|rule| !rule.subjects.is_empty()),
             rule_layers: self.rule_layers(target, root),
+            project_rules: Arc::clone(self.project_rules.get_or_init(|| self.project_rules().into())),
+            only_context: defaults.chosen_context.clone().filter(|_| !self.has_entry_of_environment(target, root)),
             has_strategy: rule.is_some_and(|rule| rule.strategy.is_some()),
         };
-        if rule.is_some_and(|rule| rule.copy) {
+        if rule.is_some_and(|rule| rule.copy) || self.includes_as_copy(file) {
             settings.make_copy();
         }
         settings

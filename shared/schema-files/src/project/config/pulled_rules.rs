@@ -1,11 +1,13 @@
 //! Reads and writes a `registrar.toml` as `pull` creates it. `init` takes over the rules of such a file.
 
+use super::contract::{ContractTables, read_metadata, read_rules};
 use super::settings::PolicyName;
 use super::toml_text::{self, RuleText};
 use super::{Context, LevelName};
 use glob::Pattern;
 use registrar_model::{ContextName, Level, Policy, Subject};
 use serde::Deserialize;
+use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
 const HEADING: &str =
@@ -36,6 +38,8 @@ pub(crate) struct PulledRule {
     pub(crate) subjects: Vec<String>,
     pub(crate) is_copy: bool,
     pub(crate) checks: PulledChecks,
+    /// The metadata and rules of those subjects that have some.
+    pub(crate) contracts: BTreeMap<String, ContractTables>,
 }
 
 /// The level and policy of a file's subjects in the registry, where they differ from BACKWARD and STRICT.
@@ -61,13 +65,45 @@ struct Rule {
     copy: bool,
     pulled_level: Option<LevelName>,
     pulled_policy: Option<PolicyName>,
+    #[serde(default, deserialize_with = "read_metadata")]
+    metadata: Option<Map<String, Value>>,
+    #[serde(default, deserialize_with = "read_rules")]
+    rules: Option<Map<String, Value>>,
+    #[serde(default)]
+    contracts: BTreeMap<String, ContractTables>,
 }
 
 impl PulledRule {
     /// Returns whether the rule says more than the file's subjects.
     pub(crate) fn has_settings(&self) -> bool {
-        self.is_copy || self.checks != PulledChecks::default()
+        self.is_copy || self.checks != PulledChecks::default() || !self.contracts.is_empty()
     }
+
+    /// Returns the metadata and rules of the file's subjects, if all have the same.
+    fn common_contract(&self) -> Option<&ContractTables> {
+        let first = self.contracts.values().next()?;
+        self.subjects.iter().all(|subject| self.contracts.get(subject) == Some(first)).then_some(first)
+    }
+}
+
+/// Returns a line for each member of the metadata and rules, and a further one for each rule. `prefix` begins the keys.
+fn lines_of(prefix: &str, contract: &ContractTables) -> String {
+    let mut lines = Vec::new();
+    for (name, table) in [("metadata", &contract.metadata), ("rules", &contract.rules)] {
+        let mut table = Value::from(table.clone());
+        table.sort_all_objects();
+        for (key, value) in table.as_object().into_iter().flatten() {
+            let start = format!("{prefix}{name}.{} = ", toml_text::key(key));
+            let Some(rules) = value.as_array().filter(|_| name == "rules") else {
+                lines.push(format!("{start}{}\n", toml_text::inline(value)));
+                continue;
+            };
+            lines.push(format!("{start}[\n"));
+            lines.extend(rules.iter().map(|rule| format!("  {},\n", toml_text::inline(rule))));
+            lines.push("]\n".to_owned());
+        }
+    }
+    lines.concat()
 }
 
 fn pattern_of(file: &str) -> String {
@@ -82,11 +118,18 @@ impl PulledRules {
         let mut rules =
             Self { context: file.context.map(|context| context.0), exclude: file.exclude, ..Self::default() };
         for rule in file.subjects {
-            let subjects = rule.subjects.iter().map(|name| rules.full_name(name)).collect();
+            let subjects: Vec<_> = rule.subjects.iter().map(|name| rules.full_name(name)).collect();
+            let common = ContractTables { metadata: rule.metadata, rules: rule.rules };
+            let mut contracts: BTreeMap<_, _> =
+                rule.contracts.into_iter().map(|(name, own)| (rules.full_name(&name), own)).collect();
+            if !common.is_empty() {
+                contracts.extend(subjects.iter().map(|subject| (subject.clone(), common.clone())));
+            }
+
             let level = rule.pulled_level.map(|level| level.0);
             let policy = rule.pulled_policy.map(|policy| policy.0);
             let checks = PulledChecks { level, policy };
-            rules.subjects.insert(rule.files, PulledRule { subjects, is_copy: rule.copy, checks });
+            rules.subjects.insert(rule.files, PulledRule { subjects, is_copy: rule.copy, checks, contracts });
         }
 
         let is_anchored = rules.exclude.iter().chain(rules.subjects.keys()).all(|pattern| pattern.starts_with("//"));
@@ -128,6 +171,15 @@ impl PulledRules {
         }
     }
 
+    /// Replaces the metadata and rules of these subjects, in each entry that has one and is not for a copy.
+    pub(crate) fn set_contracts(&mut self, contracts: &BTreeMap<String, ContractTables>) {
+        for rule in self.subjects.values_mut().filter(|rule| !rule.is_copy) {
+            let pulled = rule.subjects.iter().filter_map(|subject| contracts.get_key_value(subject));
+            rule.contracts.extend(pulled.map(|(subject, contract)| (subject.clone(), contract.clone())));
+            rule.contracts.retain(|_, contract| !contract.is_empty());
+        }
+    }
+
     /// Adds the rules and exclusions of `other`, whose patterns are relative to `folder`. That folder is a path
     /// relative to this `registrar.toml`, or `.`.
     pub(crate) fn merge(&mut self, other: Self, folder: &str) {
@@ -138,12 +190,16 @@ impl PulledRules {
         }
     }
 
-    /// Adds a rule. If the pattern has one already, that only gains the subjects.
+    /// Adds a rule. If the pattern has one already, that only gains the subjects, with their metadata and rules.
     fn add_rule(&mut self, pattern: String, mut rule: PulledRule) {
         let mut subjects = std::mem::take(&mut rule.subjects);
-        let known = &mut self.subjects.entry(pattern).or_insert(rule).subjects;
-        subjects.retain(|subject| !known.contains(subject));
-        known.extend(subjects);
+        let contracts = std::mem::take(&mut rule.contracts);
+        let known = self.subjects.entry(pattern).or_insert(rule);
+        subjects.retain(|subject| !known.subjects.contains(subject));
+        known.subjects.extend(subjects);
+        if !known.is_copy {
+            known.contracts.extend(contracts);
+        }
     }
 
     /// Moves the subjects that these rules give the file at the path `from` to the file at the path `to`.
@@ -176,6 +232,7 @@ impl PulledRules {
         for (files, rule) in &self.subjects {
             text.push('\n');
             text += &self.table_of(files, rule).into_text();
+            text += &self.contract_lines(rule);
         }
         text
     }
@@ -193,6 +250,15 @@ impl PulledRules {
             table = table.with("pulled_policy", policy.name());
         }
         table
+    }
+
+    /// Returns the lines of an entry's metadata and rules. Dotted keys leave the entry open for lines that are appended.
+    fn contract_lines(&self, rule: &PulledRule) -> String {
+        if let Some(common) = rule.common_contract() {
+            return lines_of("", common);
+        }
+        let prefix = |subject: &str| format!("contracts.{}.", toml_text::string(&self.written_name(subject)));
+        rule.contracts.iter().map(|(subject, contract)| lines_of(&prefix(subject), contract)).collect()
     }
 
     pub(crate) fn to_text(&self) -> String {
@@ -245,7 +311,7 @@ subjects = ["q\"\\'ü\u001B\n"]
             let subjects = ["", ":.a:", ":..b:"].map(|prefix| format!("{prefix}{subject}")).to_vec();
             let checks = PulledChecks { level: random.choice(Level::ALL).copied(), policy: None };
             let mut rules = PulledRules { context, ..PulledRules::default() };
-            rules.add_file(&subject, PulledRule { subjects, is_copy: random.bool(), checks });
+            rules.add_file(&subject, PulledRule { subjects, is_copy: random.bool(), checks, ..PulledRule::default() });
 
             let read = PulledRules::parse(&rules.to_text()).unwrap_or_else(|| panic!("{subject:?}"));
             assert_eq!(read.subjects, rules.subjects);

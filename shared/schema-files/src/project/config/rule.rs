@@ -62,6 +62,9 @@ pub(crate) struct SubjectRule {
     pub(super) metadata: Option<Map<String, Value>>,
     #[serde(default, deserialize_with = "super::contract::read_rules")]
     pub(super) rules: Option<Map<String, Value>>,
+    /// The metadata and rules of single subjects of the list `subjects`, if they differ between those.
+    #[serde(default)]
+    pub(super) contracts: std::collections::BTreeMap<String, super::contract::ContractTables>,
 }
 
 /// The value of the key `files` in a `[[subjects]]` rule: a glob pattern, optionally followed by `#TYPE` to select one

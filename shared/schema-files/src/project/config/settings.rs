@@ -2,18 +2,19 @@
 
 use super::PROJECT_FILE;
 use super::accept::{AcceptList, digest};
-use super::rule_layer::RuleLayer;
+use super::contract::{ContractTables, VERSION_PROPERTY};
+use super::rule_layers::ProjectRules;
 use crate::files::text::LinkedSchema;
 use crate::project::versions::FileVersion;
 use registrar_client::Failure;
 use registrar_client::view::Rules;
+use registrar_explain::exposure::{Role, RuleLayer};
 use registrar_explain::{AcceptEntry, SettingPlace};
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
-use registrar_model::{Level, Policy, SchemaType};
+use registrar_model::{ContextName, Level, Policy, SchemaType, Subject};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use std::collections::BTreeSet;
-use std::path::Path;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use strum::VariantNames;
 
@@ -41,6 +42,13 @@ pub struct Settings {
     pub(crate) version: Option<FileVersion>,
     pub(crate) metadata: Option<Map<String, Value>>,
     pub(crate) rules: Option<Map<String, Value>>,
+    /// The metadata and rules of single subjects, by the names that the schema's entry gives those.
+    pub(crate) contracts: BTreeMap<String, ContractTables>,
+    /// Whether the schema's entry lists its subjects, as those of `pull` do.
+    pub(crate) is_pulled: bool,
+    pub(crate) project_rules: Arc<ProjectRules>,
+    /// The context that `--env` or the URL has named, outside which the schema may change no subject.
+    pub(crate) only_context: Option<ContextName>,
     /// The tables of `registrar.toml` that declare rules or metadata for the schema, the most general first.
     pub(crate) rule_layers: Vec<RuleLayer>,
     /// Whether the schema's rule in `registrar.toml` names its subjects by a naming strategy of Kafka's serializers.
@@ -134,6 +142,7 @@ impl Settings {
     pub(crate) fn make_copy(&mut self) {
         self.is_copy = true;
         (self.level, self.policy, self.metadata, self.rules) = (None, None, None, None);
+        self.contracts.clear();
     }
 
     /// Returns the digest by which an `accept` entry approves the whole change from `old` to `new`.
@@ -173,12 +182,67 @@ impl Settings {
             || self.lint.allow.iter().any(|allowed| allowed.0 == rule)
     }
 
-    /// Returns whether producers write records under `subject`, although other files import its schema. Any other
-    /// subject of such a schema only serves the importers, whose rules encrypt its fields.
-    pub(crate) fn is_for_records(&self, subject: &str) -> bool {
-        // An imported Protobuf file is also registered under its path.
-        let is_import_path = Path::new(subject).extension().is_some_and(|extension| extension == "proto");
-        subject.ends_with("-value") || subject.ends_with("-key") || (self.has_strategy && !is_import_path)
+    /// Returns whether producers write records under `subject`, as far as its name and the schema's entry tell.
+    pub(crate) fn role(&self, subject: &str) -> Role {
+        if self.has_strategy && !Role::is_import_path(subject) { Role::CarriesRecords } else { Role::of_name(subject) }
+    }
+
+    /// Returns these settings with the metadata and rules that the schema's entry has for just this `subject`.
+    pub(crate) fn for_subject(&self, subject: &str) -> Self {
+        let mut settings = self.clone();
+        let wanted = Subject::parse(subject);
+        let own = self.contracts.get(&format!(":{}:{}", wanted.context().as_str(), wanted.name()));
+        if let Some(ContractTables { metadata, rules }) = own.or(self.contracts.get(wanted.name())).cloned() {
+            let place = format!("the contract of {}", wanted.name());
+            let table = rules.clone().unwrap_or_default();
+            settings.rule_layers.push(RuleLayer { place, table, metadata: metadata.clone(), is_passed_over: false });
+            settings.metadata = super::merged(settings.metadata, metadata);
+            settings.rules = super::merged(settings.rules, rules);
+        }
+        settings
+    }
+
+    /// Adapts pulled metadata and rules to the subject's `latest` version. A part that it has already is left for a new
+    /// version to inherit, since a pull omits some values. Other metadata get its values of sensitive properties.
+    pub(crate) fn adapt_to_latest(&mut self, latest: &Value) {
+        if !self.is_pulled || (self.metadata.is_none() && self.rules.is_none()) {
+            return;
+        }
+        let declared = ContractTables { metadata: self.metadata.clone(), rules: self.rules.clone() }.parsed();
+        let (Some(declared), Some(stored)) = (declared, ContractTables::of_version(latest).parsed()) else { return };
+        if declared.rule_set == stored.rule_set {
+            self.rules = None;
+        }
+        if declared.metadata == stored.metadata {
+            self.metadata = None;
+        }
+
+        let Some(metadata) = &mut self.metadata else { return };
+        for name in declared.metadata.iter().flat_map(|declared| &declared.sensitive).map(|name| name.as_str()) {
+            let value = &latest["metadata"]["properties"][name];
+            if value.is_string() && name != VERSION_PROPERTY {
+                let properties = metadata.entry("properties").or_insert_with(|| json!({}));
+                if properties[name].is_null() {
+                    properties[name] = value.clone();
+                }
+            }
+        }
+    }
+
+    /// Returns these settings without the rules that only opt out of encryption, or `None` if they have none such.
+    pub(crate) fn without_opt_outs(&self) -> Option<Self> {
+        let is_opt_out = |rule: &Value| {
+            let is_disabled = rule["disabled"] == true || rule["disabled"] == "true";
+            is_disabled && rule["type"].as_str().is_some_and(|name| name.to_uppercase().starts_with("ENCRYPT"))
+        };
+        let mut rules = self.rules.clone()?;
+        for list in rules.values_mut().filter_map(Value::as_array_mut) {
+            list.retain(|rule| !is_opt_out(rule));
+        }
+        rules.retain(|_, list| list.as_array().is_none_or(|list| !list.is_empty()));
+
+        let rules = (!rules.is_empty()).then_some(rules);
+        (rules != self.rules).then(|| Self { rules, ..self.clone() })
     }
 
     /// Returns the metadata and rules that `push` sends with the schema.

@@ -6,6 +6,7 @@ mod checkout;
 use crate::files::annotation::Annotation;
 use crate::files::input::ReadReason;
 use crate::files::input::Syntax;
+use crate::files::tree::Content;
 use crate::files::tree::{FileTree, real_path, relative};
 use crate::project::config::{PROJECT_FILE, RuleTable};
 use crate::project::imports::Reader;
@@ -73,6 +74,8 @@ impl FileSearch {
                     .ancestors()
                     .find(|folder| folder.join(PROJECT_FILE).is_file())
                     .is_none_or(|folder| folder == top)
+                // A container file has records, and no command takes it for a schema of the project.
+                && !matches!(FileTree::Disk.read(file), Ok(Content::Header(_)))
         };
 
         let files = FileTree::Disk.files_below(top)?.into_iter().filter(is_outside);

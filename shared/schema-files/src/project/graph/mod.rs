@@ -17,7 +17,7 @@ use crate::project::config::{Project, shared_subject_remedy};
 use crate::project::imports::LinkError;
 use crate::project::imports::Reader;
 use crate::project::search::SchemaKey;
-use crate::project::subjects::{ImportRoots, path_below};
+use crate::project::subjects::{ImportRoots, root_in_command};
 use crate::project::versions::FileVersion;
 use registrar_model::{ContextName, SchemaType, Subject};
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -182,9 +182,7 @@ impl ImportGraph {
         import_paths
     }
 
-    /// Gives each schema its subjects: those of its rule in `registrar.toml`, and the paths by which Protobuf files
-    /// import it, unless the rule has a list `subjects`. A schema that has neither is named after its Avro record, or
-    /// else after its path.
+    /// Gives each schema its subjects. They depend only on the project and on the files.
     fn assign_subjects(&mut self, readers: &[Reader<'_>], project: &Project, roots: &ImportRoots) {
         // A serializer looks for an imported Protobuf file under its import path, whatever other subjects it has.
         let mut import_paths = self.protobuf_import_paths();
@@ -194,23 +192,13 @@ impl ImportGraph {
             unit.root = roots.root_of(&unit.schema, project, reader);
             unit.has_listed_subjects = project.lists_subjects_of(&*unit.schema.own, &reader.roots[0]);
 
-            let path = path_below(unit.schema.own.path(), &unit.root);
-            let mut names = unit.apply_subject_rule(project, reader, &path);
-            if !unit.has_listed_subjects {
-                names.extend(import_paths.remove(&index).unwrap_or_default());
-            }
+            let import_paths = import_paths.remove(&index).unwrap_or_default();
+            let names = unit.names(reader, &unit.root.clone(), &import_paths);
 
-            if names.is_empty()
-                && let Some(record_name) = unit.schema.own.record_name()
-            {
-                names.push(record_name.to_owned());
-            }
-            if names.is_empty() {
-                // A push of the whole project may name this file by a longer path.
-                let project_path =
-                    project.path_without_roots(unit.schema.own.path()).filter(|project_path| *project_path != path);
-                unit.subject_in_project = project_path.map(|project_path| qualified(&self.context, &project_path));
-                names.push(path);
+            let of_command = root_in_command(unit.schema.own.path(), reader);
+            if of_command != unit.root && roots.known_root(&unit.schema, project).is_none() {
+                let in_part = unit.names(reader, &of_command, &import_paths).swap_remove(0);
+                unit.subject_in_part = (in_part != names[0]).then(|| qualified(&self.context, &in_part));
             }
 
             let mut seen_subjects = HashSet::new();
@@ -248,6 +236,17 @@ impl ImportGraph {
         }
     }
 
+    /// Returns the indices of the schemas that another one imports, also if that has their types inlined.
+    pub(crate) fn imported_units(&self) -> HashSet<usize> {
+        let inlined = self.units.iter().filter(|unit| unit.is_inline).flat_map(|unit| unit.schema.imports.iter());
+        let inlined: HashSet<_> = inlined.map(|import| import.schema.identity()).collect();
+        let is_inlined =
+            |place: &usize| !inlined.is_empty() && inlined.contains(&self.units[*place].schema.own.identity());
+
+        let referenced = self.units.iter().flat_map(|unit| &unit.imports).map(|(_, place)| *place);
+        referenced.chain((0..self.units.len()).filter(is_inlined)).collect()
+    }
+
     /// Returns the direct and indirect imports that a registry resolves from these references, one for each name.
     pub(crate) fn texts_behind(&self, imports: &[(String, usize)]) -> Vec<Import> {
         let mut all = Vec::new();
@@ -278,7 +277,7 @@ impl ImportGraph {
         let is_named_by_path = unit.schema.own.schema_type == SchemaType::Protobuf && !unit.has_listed_subjects;
         let by_path = is_named_by_path.then(|| qualified(&self.context, name));
         if let Some(subject) = before.or(by_path) {
-            (unit.subjects, unit.subject_in_project) = (vec![subject], None);
+            (unit.subjects, unit.subject_in_part) = (vec![subject], None);
         }
     }
 

@@ -3,16 +3,15 @@
 use super::fault::GraphFault;
 use crate::files::text::{Import, LinkedSchema, SchemaText};
 use crate::project::config::settings::Settings;
-use crate::project::config::{Names, Project};
 use crate::project::imports::Reader;
-use crate::project::subjects::record_of;
+use crate::project::subjects::{path_below, subjects_by_entry};
 use registrar_model::SchemaType;
 use std::cell::OnceCell;
 use std::collections::HashMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-/// One schema in the graph of a project, with its imports, subjects and settings. The code also calls it a unit.
+/// One schema in the graph of a project, with its imports, subjects and settings.
 pub(crate) struct SchemaNode {
     pub(crate) schema: LinkedSchema,
     /// The name of each of the schema's references, with the index of the imported schema in the graph.
@@ -28,9 +27,9 @@ pub(crate) struct SchemaNode {
     /// The folder from which the file's path is taken for import paths and subject names.
     pub(crate) root: PathBuf,
     pub(crate) subjects: Vec<String>,
-    /// The subject that a push of the whole project would give this schema, if that differs. This happens when only a
-    /// part of a project without `roots` is pushed.
-    pub(crate) subject_in_project: Option<String>,
+    /// The first subject that the schema would have if its path began at the folder of the command, if that differs.
+    /// This happens when only a part of a project without `roots` is read.
+    pub(crate) subject_in_part: Option<String>,
     pub(crate) settings: Settings,
     /// The length of the longest chain of imports and earlier versions that must be registered before this schema. It
     /// is `None` if the schema is part of a cycle of references, or depends on one.
@@ -97,7 +96,7 @@ impl SchemaNode {
             root: PathBuf::new(),
             subjects: Vec::new(),
             settings: Settings::default(),
-            subject_in_project: None,
+            subject_in_part: None,
             depth: None,
             fault: None,
             normalized: OnceCell::new(),
@@ -135,18 +134,26 @@ impl SchemaNode {
         Some(GraphFault::MissingImports(missing.into_iter().map(str::to_owned).collect()))
     }
 
-    /// Returns the subjects that the schema's `[[subjects]]` rule gives it, where `path` is its path below its root. If
-    /// a placeholder of the rule has no value, there are none, and an error is recorded unless the schema already has
-    /// one or cannot be parsed.
-    pub(super) fn apply_subject_rule(&mut self, project: &Project, reader: &Reader<'_>, path: &str) -> Vec<String> {
-        let subjects =
-            project.subjects(&*self.schema.own, &reader.roots[0], &Names { path, record: &|| record_of(&self.schema) });
-        subjects.unwrap_or_else(|why| {
+    /// Returns the schema's subjects if its path begins at `root`: those of its entry, and the `import_paths` by which
+    /// Protobuf files import it. A schema that has neither is named after its Avro record, or else after its path.
+    ///
+    /// If a placeholder of the entry has no value, an error is recorded, unless the schema cannot be parsed.
+    pub(super) fn names(&mut self, reader: &Reader<'_>, root: &Path, import_paths: &[String]) -> Vec<String> {
+        let mut names = subjects_by_entry(&self.schema, root, reader).unwrap_or_else(|why| {
             // An invalid schema has no name either. Its syntax error helps the user more than this fault.
             if self.schema.parsed().is_ok() && self.fault.is_none() {
                 self.fault = Some(GraphFault::NoSubject(why));
             }
             Vec::new()
-        })
+        });
+        if !self.has_listed_subjects {
+            names.extend_from_slice(import_paths);
+        }
+
+        if names.is_empty() {
+            let own = &self.schema.own;
+            names.push(own.record_name().map_or_else(|| path_below(own.path(), root), str::to_owned));
+        }
+        names
     }
 }

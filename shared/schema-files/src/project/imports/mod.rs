@@ -1,6 +1,7 @@
 //! Reads schema files, and finds the files that they use. A name without a file is left to the parser, which says where
 //! it is used.
 
+mod definitions;
 mod draft_7;
 mod error;
 
@@ -10,9 +11,10 @@ use crate::files::input::{self, EXTENSIONS, ReadReason, Syntax};
 use crate::files::input::{Converted, type_list};
 use crate::files::invalid::InvalidText;
 use crate::files::text::{Import, LinkedSchema, SchemaText, SourceFile};
-use crate::files::tree::{Content, FileTree, is_no_text, unreadable, without_dots};
+use crate::files::tree::{Content, FileTree, unreadable, without_dots};
 use crate::project::config::Project;
 use crate::project::versions::SeriesIndex;
+use definitions::{Definers, DefinitionIndex};
 use percent_encoding::percent_decode_str;
 use registrar_client::{ErrorKind, Failure};
 use registrar_formats::review::path_of_url;
@@ -43,23 +45,10 @@ pub(crate) struct Reader<'a> {
     /// The index of the files that define each Avro name and `$id`. It is filled on first use.
     definitions: Rc<RefCell<DefinitionIndex>>,
     has_indexed_roots: bool,
+    /// The best definitions of each name that was looked for, by the name and the language.
+    definers: HashMap<(String, SchemaType), Definers>,
     /// The paths of the files that this reader has found as imports of other schemas so far.
     pub(crate) imported: RefCell<BTreeSet<PathBuf>>,
-}
-
-/// An index of the files that define each Avro name and `$id`. Several readers of one file tree can share it, so that
-/// each module of a repository does not read all the others again.
-#[derive(Default)]
-struct DefinitionIndex {
-    folders: HashSet<PathBuf>,
-    /// For each Avro name or `$id`, the files that define it, as pairs of the searched folder and the file.
-    files: HashMap<String, BTreeSet<(PathBuf, PathBuf)>>,
-}
-
-struct Definition {
-    schema: Rc<SchemaText>,
-    root: usize,
-    is_nested: bool,
 }
 
 impl<'a> Reader<'a> {
@@ -81,6 +70,7 @@ impl<'a> Reader<'a> {
             files: HashMap::new(),
             direct: HashMap::new(),
             has_indexed_roots: false,
+            definers: HashMap::new(),
             definitions: Rc::default(),
             series: None,
             imported: RefCell::default(),
@@ -242,7 +232,8 @@ impl<'a> Reader<'a> {
             self.imported.get_mut().insert(schema.path().to_owned());
             if user.schema_type != SchemaType::Avro {
                 all.push(Import { name: name.clone(), schema });
-            } else if !all.iter().any(|one| one.schema.links.defined.contains(name)) {
+            } else if !all.iter().any(|one| one.schema.links.defined.contains(name) || Rc::ptr_eq(&one.schema, &schema))
+            {
                 all.retain(|one| !schema.links.defined.contains(&one.name));
                 all.push(Import { name: schema.links.defined.first().unwrap_or(name).clone(), schema });
             }
@@ -269,124 +260,17 @@ impl<'a> Reader<'a> {
             if let Some(definer) = self.find_defining_schema(user, name)? {
                 return Ok(Some(definer));
             }
+            // Avro looks for a name first in the enclosing namespace, and then among the types that have none.
+            if user.schema_type == SchemaType::Avro
+                && let Some((_, plain)) = name.rsplit_once('.')
+                && !user.links.defined.iter().any(|defined| defined == plain)
+            {
+                return self.find_defining_schema(user, plain);
+            }
         }
         let Some(path) = path else { return Ok(None) };
         let schemas =
             self.read(&path, ReadReason::Named(Some(user.schema_type))).map_err(|error| unreadable(&path, error))?;
         Ok(schemas.into_iter().next())
     }
-
-    /// Returns the schema that defines `name`, an Avro type or `$id` that `importer` uses, or `None` if no file does.
-    ///
-    /// Among several, it prefers a file that is not excluded, then the earliest folder of `roots`, then a definition at
-    /// the top of its file, then the importer's folder, then a file that needs no conversion. A tie is an error, unless
-    /// the files are copies of one JSON Schema, or the importer comes from a Git revision.
-    fn find_defining_schema(&mut self, importer: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, LinkError> {
-        let resolved = importer.resolved(name);
-        let definitions = self.definitions_of(&resolved)?;
-        let rank = |definition: &Definition| {
-            (
-                definition.root,
-                definition.is_nested,
-                definition.schema.path().parent() != importer.path().parent(),
-                definition.schema.is_converted(),
-            )
-        };
-
-        let mut candidates: Vec<_> =
-            definitions.iter().filter(|definition| definition.schema.schema_type == importer.schema_type).collect();
-        self.remove_links_and_old_versions(&mut candidates);
-
-        // An old commit cannot be repaired, so a tie is no error there, and the file that still exists wins.
-        candidates.sort_by_key(|definition| (rank(definition), !definition.schema.path().exists()));
-        if let [first, second, ..] = candidates[..]
-            && rank(first) == rank(second)
-        {
-            let tied_definitions = candidates.iter().copied().filter(|definition| rank(definition) == rank(first));
-            if !are_copies(tied_definitions, first) && !self.tree.is_from_git(importer.path()) {
-                let files = [first, second].map(|definition| definition.schema.label.clone());
-                return Err(LinkError::TwoDefinitions {
-                    importer: importer.label.clone(),
-                    name: name.to_owned(),
-                    files,
-                });
-            }
-        }
-        Ok(candidates.first().map(|definition| Rc::clone(&definition.schema)))
-    }
-
-    /// Narrows down the `candidates` that define one imported name. It removes each whose file is a symbolic link to
-    /// another candidate, or is a lower-numbered version file of another.
-    fn remove_links_and_old_versions(&self, candidates: &mut Vec<&Definition>) {
-        if candidates.len() > 1 {
-            let files: Vec<_> = candidates.iter().map(|candidate| candidate.schema.path()).collect();
-            candidates.retain(|candidate| {
-                self.tree.link_target(candidate.schema.path()).is_none_or(|target| !files.contains(&target.as_path()))
-            });
-        }
-
-        let versions: Vec<_> =
-            candidates.iter().filter_map(|candidate| self.version_of(candidate.schema.path())).collect();
-        candidates.retain(|candidate| {
-            let Some(version) = self.version_of(candidate.schema.path()) else { return true };
-            !versions.iter().any(|rival| rival.series == version.series && rival.number > version.number)
-        });
-    }
-
-    /// Makes all `readers` use the first one's index of definitions. They must read the same file tree and project.
-    pub(crate) fn share_definitions(readers: &mut [Self]) {
-        if let [first, others @ ..] = readers {
-            for other in others {
-                other.definitions = Rc::clone(&first.definitions);
-                other.has_indexed_roots = false;
-            }
-        }
-    }
-
-    fn definitions_of(&mut self, name: &str) -> Result<Vec<Definition>, LinkError> {
-        if !self.has_indexed_roots {
-            self.roots.clone().iter().try_for_each(|folder| self.index_definitions(folder))?;
-            self.has_indexed_roots = true;
-        }
-
-        let files = self.definitions.borrow().files.get(name).cloned().unwrap_or_default();
-        let mut definitions = Vec::new();
-        for (folder, file) in files {
-            let Some(root) = self.roots.iter().position(|root| *root == folder) else { continue };
-            // Excluded files come last, since they are often copies.
-            let root = root + if self.project.excludes(&file, &folder) { self.roots.len() } else { 0 };
-            for schema in self.read(&file, ReadReason::Found).map_err(|error| unreadable(&file, error))? {
-                let place = schema.links.defined.iter().position(|defined| defined == name);
-                definitions.extend(place.map(|place| Definition { schema, root, is_nested: place > 0 }));
-            }
-        }
-        Ok(definitions)
-    }
-
-    fn index_definitions(&mut self, folder: &Path) -> Result<(), LinkError> {
-        if self.definitions.borrow().folders.contains(folder) {
-            return Ok(());
-        }
-        let mut files = self.tree.files_below(folder)?;
-        files.retain(|file| self.syntax_of(file).is_some_and(|syntax| syntax != Syntax::Protobuf));
-
-        for file in files {
-            let schemas = match self.read(&file, ReadReason::Found) {
-                // Such a file defines nothing. If it was needed, the parser names the type that is missing.
-                Err(error) if is_no_text(&error) || self.project.excludes(&file, folder) => continue,
-                schemas => schemas.map_err(|error| unreadable(&file, error))?,
-            };
-            let mut index = self.definitions.borrow_mut();
-            for name in schemas.iter().flat_map(|schema| &schema.links.defined) {
-                index.files.entry(name.clone()).or_default().insert((folder.to_owned(), file.clone()));
-            }
-        }
-        self.definitions.borrow_mut().folders.insert(folder.to_owned());
-        Ok(())
-    }
-}
-
-/// Returns whether all definitions are copies of the JSON Schema `first`, so that it does not matter which is imported.
-fn are_copies<'a>(mut found: impl Iterator<Item = &'a Definition>, first: &Definition) -> bool {
-    found.all(|one| one.schema.schema_type == SchemaType::Json && one.schema.is_copy_of(&first.schema))
 }

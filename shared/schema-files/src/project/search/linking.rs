@@ -2,12 +2,11 @@
 
 use super::{Entry, FileSearch, Listing, SchemaSet};
 use crate::files::input::ReadReason;
-use crate::files::text::{LinkedSchema, SchemaText};
-use crate::files::tree::{unreadable, with_slashes};
-use crate::project::config::Names;
+use crate::files::text::SchemaText;
+use crate::files::tree::unreadable;
 use crate::project::imports::{Reader, Schemas};
 use crate::project::layout::Layout;
-use crate::project::subjects::record_of;
+use crate::project::subjects::{ImportRoots, subjects_by_entry};
 use registrar_client::Failure;
 use registrar_explain::SettingPlace;
 use std::path::{Path, PathBuf};
@@ -56,7 +55,9 @@ impl FileSearch {
         let version = layout.version(text.path());
         let schema = layout.link(reader, text)?;
 
-        let mut subjects = self.subjects_by_rule(&schema, root);
+        // `push` reports a schema that lacks a name which its entry needs.
+        let own_root = ImportRoots::default().root_of(&schema, &self.project, reader);
+        let mut subjects = subjects_by_entry(&schema, &own_root, reader).unwrap_or_default();
         let earlier_files = reader.link_earlier_files(&schema.own)?;
         if earlier_files.is_some() {
             // The whole series has these subjects, so they do not tell which old file this one was.
@@ -71,17 +72,6 @@ impl FileSearch {
 
         let has_later_file = !reader.link_later_files(&schema, 1)?.is_empty();
         Ok(Entry { schema, subjects, settings, version, earlier_files, has_later_file, is_history_only: false })
-    }
-
-    /// Returns the subjects that `registrar.toml` gives a schema. There are none if the schema lacks a name that the
-    /// rule's template needs; `push` reports that.
-    fn subjects_by_rule(&self, schema: &LinkedSchema, root: &Path) -> Vec<String> {
-        let file = schema.own.path();
-        let path_in_project = self.project.roots().iter().find_map(|folder| file.strip_prefix(folder).ok());
-        let path = path_in_project.unwrap_or_else(|| without_root(file, root));
-
-        let names = Names { path: &with_slashes(path), record: &|| record_of(schema) };
-        self.project.subjects(&*schema.own, root, &names).unwrap_or_default()
     }
 }
 

@@ -25,7 +25,9 @@ impl Submission<'_> {
 
         let client = self.imports.client;
         let state = SubjectState::read(client, &self.subject).await;
+        self.adapt_to(&state).await?;
         let mut check = SubjectCheck::new(client, &state, review).with_settings(self.settings.clone());
+        check.neighbourhood.keeps_references = self.referring.is_some();
 
         let mut dry_run = None;
         if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
@@ -47,9 +49,7 @@ impl Submission<'_> {
         let body = if dry_run.is_none() { self.body_of_planned() } else { None };
         check.imports = Some(self.imports.files_with_entries());
         let outcome = Box::pin(check.decide(&schema, Opinion::of(dry_run.as_ref(), body))).await?;
-        if review.lint.is_some() {
-            outcome.report_unapplied_rules(&schema, &self.settings, review.reporter)?;
-        }
+        outcome.report_standing_exposures(review.reporter);
         Ok(outcome.report)
     }
 

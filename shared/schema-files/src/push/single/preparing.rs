@@ -38,7 +38,7 @@ impl<'a> Submission<'a> {
         warn_of_misspelt_logical_types([&schema], reporter);
 
         // An inline Avro schema carries its types inside, and needs no references.
-        let settings = search.project.settings_of(&text);
+        let settings = search.project.settings_of(&text).for_subject(subject);
         if text.schema_type == SchemaType::Avro && settings.inline == Some(true) && given.is_empty() {
             schema = reader.link(Rc::clone(&text))?;
             imported_files.clear();
@@ -60,6 +60,8 @@ impl<'a> Submission<'a> {
             series: series_graph.map(|graph| Push::of_graph(client, graph, options)),
             imports: Push { is_push_command: false, ..Push::of_graph(client, local.graph, options) },
             settings,
+            referring: None,
+            sends_contract: false,
         })
     }
 }
@@ -145,8 +147,7 @@ impl LocalImports {
         assign_import_subjects(client, subject, &direct_imports, &mut graph).await?;
         graph.refuse_shared_subjects();
 
-        let importer = schema.own.path();
-        graph.mark_copies(search, direct_imports.iter().map(|(_, index)| (importer.to_owned(), *index)).collect())?;
+        graph.mark_included_copies(&search.include, &[schema.own.path().to_owned()])?;
         Ok(Self { graph, direct_imports })
     }
 }

@@ -7,7 +7,9 @@ use crate::push::status::FileStatus;
 use crate::push::step::{Action, Step};
 use crate::push::warnings::first_references_warning;
 use crate::review::registered::{cause_first, is_denied_or_missing};
-use crate::review::{Obstacle, Opinion, Outcome, Review, SchemaReport, Style, SubjectCheck, SubjectState, try_dry_run};
+use crate::review::{
+    Finding, Obstacle, Opinion, Outcome, Review, SchemaReport, Style, SubjectCheck, SubjectState, try_dry_run,
+};
 use registrar_api::Validation;
 use registrar_client::{Call, ErrorKind, Failure, Silent, Transport, calls, is_unknown_route};
 use registrar_explain::hazards::encryption_note;
@@ -45,16 +47,13 @@ impl Submission<'_> {
         Box::pin(self.imports.dry_run(&mut imports)).await?;
 
         let state = SubjectState::read(client, &self.subject).await;
-        let mut check = SubjectCheck::new(client, &state, &review).with_settings(self.settings_of_registration());
-        let trial = self.trial(&check, normalize);
-        check.trial = Some(trial.clone());
-        check.imports = Some(self.imports.files_with_entries());
-
-        let mut schema = self.linked().await?;
-        if self.body().is_none() {
-            schema.registered.clone_from(&self.given);
+        self.adapt_to(&state).await?;
+        let (mut outcome, mut trial) = Box::pin(self.judge_schema(&state, &review, normalize)).await?;
+        let has_contract = self.settings.rules.is_some() || self.settings.metadata.is_some();
+        if has_contract && outcome.report.findings.iter().any(Finding::is_exposure) {
+            self.sends_contract = true;
+            (outcome, trial) = Box::pin(self.judge_schema(&state, &review, normalize)).await?;
         }
-        let mut outcome = Box::pin(self.decide(&check, &schema, &trial)).await?;
 
         let force = approvals.force();
         if force == Force::Given && outcome.obstacle == Some(Obstacle::Unforceable) {
@@ -64,6 +63,27 @@ impl Submission<'_> {
             self.imports.refuse_unforceable(&mut outcome, &self.subject, &self.schema.own.label, normalize);
         }
         Ok(JudgedSubmission { outcome, imports, state, trial, force })
+    }
+
+    /// Judges the schema itself. Returns the outcome, and the request of its dry run.
+    async fn judge_schema(
+        &self,
+        state: &SubjectState,
+        review: &Review,
+        normalize: bool,
+    ) -> Result<(Outcome, Call<Validation>), Failure> {
+        let mut check =
+            SubjectCheck::new(self.imports.client, state, review).with_settings(self.settings_of_registration());
+        let trial = self.trial(&check, normalize);
+        check.trial = Some(trial.clone());
+        check.imports = Some(self.imports.files_with_entries());
+        check.neighbourhood.keeps_references = self.referring.is_some();
+
+        let mut schema = self.linked().await?;
+        if self.body().is_none() {
+            schema.registered.clone_from(&self.given);
+        }
+        Ok((self.decide(&check, &schema, &trial).await?, trial))
     }
 
     async fn decide(
@@ -97,7 +117,8 @@ impl Submission<'_> {
     /// attempt. The request has a condition that no subject meets, so it cannot write.
     pub async fn record_refusal(&self, judged: &JudgedSubmission, normalize: bool) -> Result<(), Failure> {
         let is_refused_by_dry_run = matches!(judged.outcome.obstacle, Some(Obstacle::Level | Obstacle::ContentRule));
-        let Some(body) = self.body().filter(|_| is_refused_by_dry_run && judged.outcome.cleared.is_none()) else {
+        let Some(body) = self.judged_body().filter(|_| is_refused_by_dry_run && judged.outcome.cleared.is_none())
+        else {
             return Ok(());
         };
         let call = calls::register(&self.subject, body).flag("normalize", normalize).with("ifLatest", i32::MAX);
@@ -124,7 +145,7 @@ impl Submission<'_> {
             written?;
         }
 
-        let mut body = self.body().ok_or("an import is not found after its registration")?;
+        let mut body = self.judged_body().ok_or("an import is not found after its registration")?;
         // To a registry, an inline schema equals the one with references, unless the request names a new version.
         if self.is_inline() && self.status_with(&self.settings_of_registration()).await? == FileStatus::NotInline {
             body["version"] = self.imports.next_version(&self.subject).await?.into();
@@ -132,7 +153,7 @@ impl Submission<'_> {
         let normalize = normalize || self.exists_only_normalized(&body).await;
 
         // An approval holds only on top of the version that was compared.
-        let compared = judged.state.latest_number().filter(|_| cleared.is_forced() && judged.force == Force::No);
+        let compared = judged.state.latest_number().filter(|_| cleared.skips_checks() && judged.force == Force::No);
         let call =
             cleared.registration(&self.subject, body).flag("normalize", normalize).with_each("ifLatest", compared);
         let response = client.respond(&call).await?;
@@ -146,6 +167,9 @@ impl Submission<'_> {
         }
 
         let registered = client.read(&call.whole(), &response).map_err(cause_first)?.json;
+        if self.sends_contract {
+            reporter.note("the metadata and rules of registrar.toml are sent too, because a field would be plain text without them");
+        }
         if let Some(note) = encryption_note(&judged.outcome.newly_encrypted) {
             reporter.note(&note);
         }

@@ -23,6 +23,6 @@ pub(crate) fn effective_rules(
     inherited: Option<&Rules>,
     config: &ScopeConfig,
 ) -> Result<Rules, Failure> {
-    let rules = Rules::from_json(given).and_then(|rules| rules.effective(inherited, config));
+    let rules = Rules::from_json(given).and_then(|rules| Ok(config.parse_rules()?.apply(&rules, inherited)));
     rules.map_err(|error| format!("the metadata and rules cannot be read: {error}").into())
 }

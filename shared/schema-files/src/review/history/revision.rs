@@ -53,7 +53,7 @@ impl Revision<'_> {
         }
 
         let mut comparison = self.pair(Comparison::new(new, former_keys, level, reporter), &base_schemas)?;
-        annotations.extend(subject_changes.lost.warn_of_moves(comparison.histories.values(), reporter));
+        annotations.extend(subject_changes.lost.review(comparison.histories.values_mut(), reporter));
         self.add_earlier_settings(search, &repository, &mut comparison)?;
         note_imports_from_disk(&search.tree_at(&repository, self.name, self.paths)?, &mut comparison);
 

@@ -4,9 +4,6 @@ use crate::files::text::LinkedSchema;
 use registrar_client::Failure;
 use registrar_formats::review::{JAVA_STRING, Likeness, enums_with_moved_default};
 
-/// The metadata property that a registry sets to tell a new version apart from an earlier one with the same text.
-pub const VERSION_PROPERTY: &str = "confluent:version";
-
 /// Returns whether a registered version means the same as a file, apart from the differences in spelling that a
 /// producer's serializer adds.
 pub fn compare_spelling(version: &LinkedSchema, file: &LinkedSchema) -> Result<Likeness, Failure> {

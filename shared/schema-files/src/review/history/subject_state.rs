@@ -137,6 +137,11 @@ impl SubjectState {
         Ok(self.versions.get_or_init(|| versions))
     }
 
+    /// Returns the versions, if a check has read them already.
+    pub(crate) fn known_versions(&self) -> Option<&StoredVersions> {
+        self.versions.get()
+    }
+
     /// Reads the versions into `versions`. After an error, its `left_out` names the version that has failed.
     async fn read_versions(
         &self,

@@ -3,7 +3,7 @@
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use crate::project::search::{Entry, SchemaKey, SchemaSet};
-use registrar_explain::judge::{Problem, Standing};
+use registrar_explain::judge::{Overreach, Problem, Standing};
 use registrar_formats::Budget;
 use registrar_formats::review::ChangeScope;
 use registrar_model::{Level, SchemaType};
@@ -32,6 +32,8 @@ pub struct History {
     pub earlier_settings: Option<Settings>,
     /// The subjects that the new schema gets from `registrar.toml`, or from its folder in the layout of `apply`.
     pub subjects: Vec<String>,
+    /// What the change does beside editing the schema, such as moving it away from its topic.
+    pub(crate) overreach: Vec<Overreach>,
 }
 
 impl History {
@@ -47,6 +49,7 @@ impl History {
             settings: Settings::default(),
             earlier_settings: None,
             subjects: Vec::new(),
+            overreach: Vec::new(),
         }
     }
 

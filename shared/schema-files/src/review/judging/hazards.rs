@@ -1,24 +1,26 @@
 //! Gathers the tags and rules of two versions, so that `explain` can look for hazards such as an ended encryption.
 
-use super::unapplied_rules::RegistryRules;
+use super::exposures::{RegistryRules, SchemaRules};
+use super::subject_check::{Effect, SubjectCheck};
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use crate::review::history::contract::{RuledSchema, effective_rules, rules_of};
-use crate::review::history::subject_state::{StoredVersion, SubjectState};
+use crate::review::history::subject_state::StoredVersion;
 use crate::review::history::versions::History;
-use registrar_client::view::ScopeConfig;
+use registrar_client::view::{ConfigRules, ScopeConfig};
 use registrar_client::{Failure, RegistryClient};
+use registrar_explain::exposure::{Exposures, Role, Surroundings};
 use registrar_explain::hazards::{
-    Contract, Hazard, HazardKind, InheritedRules, Rules, find_hazards, find_newly_encrypted, find_returned_fields,
-    find_unfindable, find_version_conflicts,
+    Contract, Hazard, HazardKind, InheritedRules, Rules, find_hazards, find_newly_encrypted, find_unfindable,
+    find_version_conflicts,
 };
-use registrar_formats::succession::Availability;
 use registrar_model::{SchemaType, Subject};
 use serde_json::json;
 
 /// Returns the risks in a file's change that a registry would accept, such as a field that is no longer
 /// encrypted. It takes the metadata and rules from `registrar.toml`, as they were before and after the change.
-pub(crate) fn find_file_hazards(history: &History) -> Result<Vec<Hazard>, Failure> {
+/// `role` says whether the file's subjects carry records.
+pub(crate) fn find_file_hazards(history: &History, role: Role) -> Result<Vec<Hazard>, Failure> {
     let new = &history.new;
     let old = history.earlier.back();
     let new_json = history.settings.complete(json!({}));
@@ -35,9 +37,18 @@ pub(crate) fn find_file_hazards(history: &History) -> Result<Vec<Hazard>, Failur
     let ruled = RuledSchema { schema: new, rules: &rules };
     let mut hazards = compare(&subjects, old, ruled)?;
     if let Some(old) = old.filter(|old| old.rules.has_field_encryption()) {
-        hazards.extend(compare_with_older(history.older.iter().chain(&history.earlier), old, ruled)?);
         hazards.extend(check_dropped_settings(old.rules, &history.settings));
     }
+
+    // Git does not show which rules an older version had, so its tags are judged by those of the latest.
+    let older = history.older.iter().chain(&history.earlier).rev().skip(1);
+    let older: Vec<_> =
+        older.map(|schema| (schema.own.label.clone(), RuledSchema { schema, rules: &old_rules })).collect();
+    let (settings, config) = (&history.settings, &ConfigRules::default());
+    let mut declared =
+        SchemaRules { schema: new, settings, role, config, expected: &rules, surroundings: Surroundings::default() };
+    declared.add_foreign(&settings.project_rules.of_entries);
+    hazards.extend(declared.find_added(old, &older)?.added);
     Ok(hazards)
 }
 
@@ -60,6 +71,7 @@ fn check_dropped_settings(old: &Rules, new: &Settings) -> Option<Hazard> {
 /// What a new version does to the tags and rules of a subject.
 pub(crate) struct ContractReview {
     pub(crate) hazards: Vec<Hazard>,
+    pub(crate) exposures: Exposures,
     /// The full names of the fields whose encryption begins.
     pub(crate) newly_encrypted: Vec<String>,
     /// The data contract rules of the subject's configuration in the registry, and those that the new version would
@@ -67,38 +79,36 @@ pub(crate) struct ContractReview {
     pub(crate) in_registry: RegistryRules,
 }
 
-/// Compares the tags and rules that `new` would get with those of the subject's latest version. Returns the
-/// risks, such as the end of a field's encryption, and the newly encrypted fields. `names_version` says whether the
-/// registration request has the member `version`.
-pub(crate) async fn review_contract(
-    client: &RegistryClient,
-    state: &SubjectState,
-    new: &LinkedSchema,
-    settings: &Settings,
-    names_version: bool,
-) -> Result<ContractReview, Failure> {
+/// Compares the tags and rules that `new` would get with those of the version before it, and with those that are
+/// declared. Returns the risks, the exposures, and the newly encrypted fields.
+pub(crate) async fn review_contract(check: &SubjectCheck<'_>, new: &LinkedSchema) -> Result<ContractReview, Failure> {
+    let SubjectCheck { client, state, settings, .. } = check;
     let subject = &state.asked;
-    let old = state.latest(client).await?.map(StoredVersion::ruled);
+    let latest = state.latest(client).await?.map(StoredVersion::ruled);
     let config = state.config.as_ref().map_err(Failure::clone)?;
-    let rules = effective_rules(&settings.complete(json!({})), old.map(|old| old.rules), config)?;
+    let expected = effective_rules(&settings.complete(json!({})), latest.map(|latest| latest.rules), config)?;
+    let in_registry = RegistryRules { config: config.rules()?, expected, latest: None };
 
-    let ruled = RuledSchema { schema: new, rules: &rules };
+    let ruled = RuledSchema { schema: new, rules: &in_registry.expected };
+    let old = check.neighbourhood.predecessor.as_ref().map(|schema| RuledSchema { schema, ..ruled }).or(latest);
     let mut hazards = compare(&[subject], old, ruled)?;
-    if let Some(old) = old.filter(|old| old.rules.has_field_encryption()) {
-        let versions = state.versions(client, state.level(settings)).await?.read.iter().rev();
-        let live = versions.filter(|version| version.availability != Availability::Deleted);
-        hazards.extend(compare_with_older(live.map(|version| &version.schema), old, ruled)?);
-    }
-    if new.own.schema_type == SchemaType::Avro {
-        hazards.extend(find_version_conflicts(client, subject, &new.registered).await?);
-    }
-    if let Some(old) = old {
-        hazards.extend(check_lookups(client, subject, config, old.rules, ruled, names_version).await?);
+    // The topic of a subject that this very command creates has no keys yet.
+    if state.latest_number().is_none() {
+        hazards.retain(|hazard| hazard.kind != HazardKind::KeyChanged);
     }
 
-    let newly_encrypted = newly_encrypted(old, ruled)?;
-    let in_registry = RegistryRules { config: config.rules()?, expected: rules, latest: None };
-    Ok(ContractReview { hazards, newly_encrypted, in_registry })
+    if new.own.schema_type == SchemaType::Avro {
+        hazards.extend(find_version_conflicts(*client, subject, &new.registered).await?);
+    }
+    if let Some(latest) = latest {
+        let names_version = matches!(check.effect, Effect::AddsNumbered | Effect::Reverts(_));
+        hazards.extend(check_lookups(client, subject, config, latest.rules, ruled, names_version).await?);
+    }
+
+    let mut exposures = Box::pin(check.find_exposures(new, old, &in_registry)).await?;
+    hazards.append(&mut exposures.added);
+    let newly_encrypted = newly_encrypted(latest, ruled)?;
+    Ok(ContractReview { hazards, exposures, newly_encrypted, in_registry })
 }
 
 /// Returns a warning (`Hazard`) if producers' lookups would stop finding existing versions once `new` is registered. A
@@ -149,24 +159,4 @@ fn compare(subjects: &[&str], old: Option<RuledSchema<'_>>, new: RuledSchema<'_>
         hazards.extend(further);
     }
     Ok(hazards)
-}
-
-/// Returns a warning (`Hazard`) for each field that was encrypted in one of the older `versions`, and that returns in
-/// `new` without encryption. The tags of those versions are judged by the rules of `latest`.
-fn compare_with_older<'a>(
-    versions: impl Iterator<Item = &'a LinkedSchema>,
-    latest: RuledSchema<'_>,
-    new: RuledSchema<'_>,
-) -> Result<Vec<Hazard>, Failure> {
-    let parse = |schema: &LinkedSchema| schema.parsed().map(|parsed| schema.version(parsed));
-    // No record was written with an invalid schema.
-    let older: Vec<_> = versions.filter(|version| !version.has_texts_of(latest.schema)).flat_map(parse).collect();
-    let Ok(new_version) = parse(new.schema) else { return Ok(Vec::new()) };
-    if older.is_empty() {
-        return Ok(Vec::new());
-    }
-    let older: Vec<_> = older.iter().map(|version| Contract::from(version).with_rules(latest.rules)).collect();
-    let latest_version = parse(latest.schema)?;
-    let latest = Contract::from(&latest_version).with_rules(latest.rules);
-    Ok(find_returned_fields(&older, latest, Contract::from(&new_version).with_rules(new.rules)))
 }

@@ -1,14 +1,16 @@
 //! Warns of encryption rules that are in force, but select no field in any file of a project.
 
-use super::unapplied_rules::{RegistryRules, UnappliedRules, may_have_tags};
+use super::exposures::{RegistryRules, SchemaRules, has_unselected_tag_in};
+use super::standing_exposures::StandingExposures;
 use crate::files::text::LinkedSchema;
 use crate::files::tree::real_path;
 use crate::project::config::PROJECT_FILE;
 use crate::project::config::settings::Settings;
 use crate::project::search::{FileSearch, SchemaSet};
-use registrar_client::view::{EncryptionRule, Rules, rule_name};
+use registrar_client::view::{ConfigRules, EncryptionRule, Rules, rule_name};
 use registrar_client::{Failure, Reporter};
-use registrar_explain::hazards::{Contract, has_unselected_tag, why_rule_is_idle};
+use registrar_explain::exposure::{Role, Surroundings};
+use registrar_explain::hazards::{Contract, why_rule_is_idle};
 use registrar_model::Rule;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
@@ -62,7 +64,7 @@ impl IdleRules {
 
     /// Warns of each rule that encrypts no field, unless `unapplied` accounts for it. A rule of the registry serves
     /// many projects, so it gets a warning only if this project has a tagged field that no rule selects.
-    pub(crate) fn warn(&self, unapplied: &UnappliedRules, reporter: &dyn Reporter) {
+    pub(crate) fn warn(&self, unapplied: &StandingExposures, reporter: &dyn Reporter) {
         let mut warnings = BTreeSet::new();
         for (rule, why) in self.idle.iter().filter(|(rule, _)| !unapplied.explains(rule)) {
             let name = rule_name(rule);
@@ -89,23 +91,12 @@ fn why_idle_in(file: &LinkedSchema, rules: &Rules, found: &EncryptionRule<'_>) -
     why_rule_is_idle(Contract::new(&schema, &[]).with_rules(rules), found).ok()?
 }
 
-/// Returns whether `file` has a tagged field that none of the `rules` selects.
-fn has_unselected_tag_in(file: &LinkedSchema, rules: &Rules) -> bool {
-    if !may_have_tags(file, rules) {
-        return false;
-    }
-
-    // A file that cannot be analysed has a report of its own.
-    let Ok(schema) = file.parsed() else { return false };
-    has_unselected_tag(Contract::new(&schema, &[]).with_rules(rules)).unwrap_or(false)
-}
-
 impl SchemaSet {
     /// Warns of each encryption rule or tag of `registrar.toml` that a more specific part of that file replaces,
     /// leaving a field as plain text. If the set is a whole project, it also warns of the rules that select no field at
     /// all.
     pub fn review_encryption(&self, is_whole_project: bool, reporter: &dyn Reporter) -> Result<(), Failure> {
-        let mut unapplied = UnappliedRules::default();
+        let mut unapplied = StandingExposures::default();
         let mut idle = IdleRules::default();
         let imports = self.asked().flat_map(|(_, entry)| entry.schema.imports.iter());
         let imported: HashSet<_> = imports.map(|import| import.schema.identity()).collect();
@@ -114,9 +105,19 @@ impl SchemaSet {
             let is_only_imported = entry.version.is_none()
                 && entry.earlier_files.is_none()
                 && imported.contains(&entry.schema.own.identity())
-                && !entry.subjects.iter().any(|subject| entry.settings.is_for_records(subject));
-            if !entry.is_history_only && !is_only_imported {
-                unapplied.add_file(&entry.schema, &entry.settings, None)?;
+                && !entry.subjects.iter().any(|subject| entry.settings.role(subject) == Role::CarriesRecords);
+            if !entry.is_history_only && !is_only_imported && !entry.settings.is_copy {
+                let (schema, settings, config) = (&entry.schema, &entry.settings, &ConfigRules::default());
+                let expected = &settings.own_rules()?;
+                let declared = SchemaRules {
+                    schema,
+                    settings,
+                    role: Role::Unknown,
+                    config,
+                    expected,
+                    surroundings: Surroundings::default(),
+                };
+                unapplied.add(&schema.own.label, &declared.find_standing(expected)?, None);
             }
             if is_whole_project {
                 idle.add_file(&entry.schema, &entry.settings, None, is_only_imported)?;

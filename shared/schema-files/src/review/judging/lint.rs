@@ -61,7 +61,7 @@ pub(crate) fn add_lints(
         return Ok(());
     }
 
-    let options = LintOptions { allowed_rules: Vec::new(), ignored_paths: Vec::new(), baseline: Baseline::Change };
+    let options = LintOptions { allowed_rules: Vec::new(), ignored_paths: Vec::new() };
     let mut broken = Linter { review, options: &options, history }.find(&earlier_of(history))?.broken;
     broken.retain(|rule| !rule.harms.ids.is_empty());
     report.add_unreported(into_findings(broken, Problem::UnaskedLint), &history.new);
@@ -118,7 +118,7 @@ impl Linter<'_> {
     fn merge_into(&self, report: &mut SchemaReport, neighbours: &Neighbours<'_>) -> Result<(), Failure> {
         let history = self.history;
         let is_unedited =
-            history.is_unchanged || (history.is_unedited_protobuf() && self.options.baseline == Baseline::Change);
+            history.is_unchanged || (history.is_unedited_protobuf() && self.review.baseline == Baseline::Change);
         let has_outside_change = has_changed_import(history, |file| !neighbours.is_checked(file));
         let lints =
             if is_unedited && !has_outside_change { Lints::default() } else { self.find_with_moves(neighbours)? };
@@ -173,7 +173,7 @@ impl Linter<'_> {
         let found = search(self.history, earlier, Checks::AllResolved, self.review)?;
         let has_version = !self.history.earlier.is_empty();
         // A file that equals its only version has no new records, and without any version, no old record needs a default.
-        let knows_new_records = !has_version || (self.options.baseline != Baseline::Files && !earlier.is_empty());
+        let knows_new_records = !has_version || (self.review.baseline != Baseline::Files && !earlier.is_empty());
 
         let mut lints = Lints { left_out: found.left_out, ..Lints::default() };
         let mut losses = Vec::new();
@@ -195,7 +195,7 @@ impl Linter<'_> {
             if facts.needs_no_default && knows_new_records {
                 continue;
             }
-            if facts.is_new || self.options.baseline != Baseline::Change {
+            if facts.is_new || self.review.baseline != Baseline::Change {
                 lints.broken.push(with_loss(broken, loss));
             }
         }

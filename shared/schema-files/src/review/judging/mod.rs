@@ -2,6 +2,7 @@
 
 pub(crate) mod approval;
 mod comparing;
+pub(super) mod exposures;
 pub(crate) mod hazards;
 pub(crate) mod idle_rules;
 pub(crate) mod level_violation;
@@ -9,10 +10,12 @@ pub(crate) mod lint;
 pub(crate) mod logical_types;
 mod offline;
 pub(crate) mod opinion;
+pub(super) mod references;
 pub(crate) mod request;
 pub(crate) mod review;
+pub(super) mod standing_exposures;
 pub(crate) mod subject_check;
 pub(crate) mod successive;
-pub(crate) mod unapplied_rules;
+pub(super) mod targets;
 pub(crate) mod undelete;
 mod violations;

@@ -4,7 +4,7 @@ use super::opinion::{Opinion, try_dry_run};
 use super::review::Review;
 use super::subject_check::{Effect, Outcome, SubjectCheck};
 use crate::files::text::LinkedSchema;
-use crate::project::config::settings::Settings;
+use crate::project::config::Project;
 use crate::review::history::registered::{self, is_denied_or_missing};
 use crate::review::history::subject_state::SubjectState;
 use registrar_api::SchemaString;
@@ -32,15 +32,17 @@ impl Request<'_> {
         registered::linked(client, schema, self.label.clone()).await
     }
 
-    /// Judges the request against its subject, and applies the approvals of `review`.
+    /// Judges the request against its subject, and applies the approvals of `review`. The rules of `project` make
+    /// their tags sensitive.
     pub async fn decide(
         &self,
         client: &RegistryClient,
         state: &SubjectState,
         review: &Review,
+        project: &Project,
     ) -> Result<Outcome, Failure> {
         let new = self.linked(client).await?;
-        let mut check = SubjectCheck::new(client, state, review).with_settings(Settings::of_request(self.body));
+        let mut check = SubjectCheck::new(client, state, review).with_settings(project.settings_of_request(self.body));
         let mut body = check.settings.complete(new.own.request(&new.registered));
         if self.body["version"].as_i64().is_some_and(|number| number != 0) {
             body["version"] = self.body["version"].clone();

@@ -23,6 +23,8 @@ pub struct Review {
     pub approvals: Approvals,
     /// The lint rules that apply too, if the command is `lint`.
     pub lint: Option<LintOptions>,
+    /// What the schemas are compared with.
+    pub baseline: Baseline,
     /// Whether the reports say in which order clients can upgrade.
     pub effort: Effort,
     /// The renames of fields or types that the user has declared on the command line.
@@ -42,11 +44,9 @@ pub struct LintOptions {
     pub allowed_rules: Vec<String>,
     /// The names of the types and fields that the user gives with `--ignore`, so that their findings are not reported.
     pub ignored_paths: Vec<String>,
-    /// What the schemas are compared with.
-    pub baseline: Baseline,
 }
 
-/// What `lint` compares schemas with, which tells what is new in them.
+/// What a command compares schemas with, which tells what is new in them.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Baseline {
     /// Single files, or nothing. They do not show which record types are new.
@@ -65,6 +65,7 @@ impl Review {
             policy: None,
             approvals: Approvals::default(),
             lint: None,
+            baseline: Baseline::Change,
             effort: Effort::ProblemsAndOrder,
             renames: Vec::new(),
             examples: ExampleSearch::default(),

@@ -5,11 +5,13 @@
 
 use super::approval::{ImportedFiles, ProjectEntries, with_exposed_fields};
 use super::comparing::Comparer;
+use super::exposures::{Neighbourhood, RegistryRules, may_have_tags};
 use super::hazards::review_contract;
 use super::lint::Neighbours;
 use super::opinion::{Opinion, RegistryAnswer, confirm_advice};
 use super::review::Review;
-use super::unapplied_rules::{RegistryRules, SubjectRules, UnappliedRules};
+use super::standing_exposures::StandingExposures;
+use super::targets::weaker_level;
 use super::violations::explain_violations;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
@@ -21,6 +23,7 @@ use crate::review::{Finding, SchemaReport, SchemaResult};
 use registrar_api::Validation;
 use registrar_client::{Call, Failure, RegistryClient, Reporter, calls};
 use registrar_explain::Suggestions;
+use registrar_explain::exposure::Exposures;
 use registrar_explain::hazards::{Hazard, HazardKind};
 use registrar_explain::judge::{Cleared, Problem};
 use registrar_explain::violations::way_past;
@@ -41,6 +44,7 @@ pub struct SubjectCheck<'a> {
     pub(crate) effect: Effect,
     /// The files with `accept` entries that the schema may import.
     pub(crate) imports: Option<&'a ImportedFiles>,
+    pub(crate) neighbourhood: Neighbourhood,
 }
 
 /// What the registration of a judged schema does to its subject.
@@ -71,6 +75,8 @@ pub struct Outcome {
     pub newly_encrypted: Vec<String>,
     /// The rules of the subject's configuration and of the new version, if they could be read.
     pub(crate) rules: Option<RegistryRules>,
+    /// The exposed fields that do not refuse the schema. The others are findings of the report.
+    pub(crate) exposures: Exposures,
 }
 
 /// Why a registry would refuse a schema that is not forced.
@@ -89,29 +95,40 @@ pub enum Obstacle {
 
 impl Outcome {
     fn of(report: SchemaReport) -> Self {
-        Self { report, cleared: None, obstacle: None, newly_encrypted: Vec::new(), rules: None }
+        Self {
+            report,
+            cleared: None,
+            obstacle: None,
+            newly_encrypted: Vec::new(),
+            rules: None,
+            exposures: Exposures::default(),
+        }
     }
 
-    /// Warns of each declared encryption rule that would leave a field of the judged `schema` as plain text.
-    pub(crate) fn report_unapplied_rules(
-        &self,
-        schema: &LinkedSchema,
-        settings: &Settings,
-        reporter: &dyn Reporter,
-    ) -> Result<(), Failure> {
-        let in_subject =
-            |rules| SubjectRules { rules, keeps_latest: false, enclosing: &[], register: None, foreign: &[] };
-        let mut unapplied = UnappliedRules::default();
-        unapplied.add_file(schema, settings, self.rules.as_ref().map(in_subject))?;
-        unapplied.report(reporter);
-        Ok(())
+    /// Warns of each sensitive field that is plain text already, or on purpose.
+    pub fn report_standing_exposures(&self, reporter: &dyn Reporter) {
+        let mut standing = StandingExposures::default();
+        standing.add(&self.report.source, &self.exposures, None);
+        standing.report(reporter);
     }
 
     /// Returns the outcome of a registration that returns an existing version, which is not judged.
     pub(crate) fn of_existing_version(review: &Review, schema: &LinkedSchema) -> Self {
-        let source = schema.own.label.clone();
-        let mut report = SchemaReport { source, verdict: SchemaResult::Compatible, ..SchemaReport::default() };
-        let history = History::new(schema.clone(), Vec::new());
+        Self::without_version(review, schema, Settings::default(), Vec::new())
+    }
+
+    /// Returns the outcome of a write that adds no version of `schema`, and has these `problems`.
+    pub(crate) fn without_version(
+        review: &Review,
+        schema: &LinkedSchema,
+        settings: Settings,
+        problems: Vec<Problem>,
+    ) -> Self {
+        let verdict = if problems.is_empty() { SchemaResult::Compatible } else { SchemaResult::Refused };
+        let mut report = SchemaReport { source: schema.own.label.clone(), verdict, ..SchemaReport::default() };
+        report.add_problems(problems, schema);
+
+        let history = History { settings, ..History::new(schema.clone(), Vec::new()) };
         let cleared = ProjectEntries::of_history(review, &history).decide(&mut report);
         Self { cleared, ..Self::of(report) }
     }
@@ -120,7 +137,16 @@ impl Outcome {
 impl<'a> SubjectCheck<'a> {
     /// Returns a check that uses the subject's own level and policy, unless `review` overrides them.
     pub fn new(client: &'a RegistryClient, state: &'a SubjectState, review: &'a Review) -> Self {
-        Self { client, state, review, settings: Settings::default(), trial: None, effect: Effect::Adds, imports: None }
+        Self {
+            client,
+            state,
+            review,
+            settings: Settings::default(),
+            trial: None,
+            effect: Effect::Adds,
+            imports: None,
+            neighbourhood: Neighbourhood::default(),
+        }
     }
 
     /// Returns this check with the `settings` of the schema's file.
@@ -138,9 +164,9 @@ impl<'a> SubjectCheck<'a> {
     }
 
     /// Returns the member `pending` of a dry run's request, which has the level and policy that the registry is to
-    /// assume. It also asks the registry to assume that the caller may write.
+    /// assume. It also asks the registry to assume that the caller may write, and leaves exposures to the judge.
     pub(crate) fn pending(&self) -> Value {
-        json!({"compatibility": self.level().map(Level::name), "compatibilityPolicy": self.policy().map(Policy::name), "permittedWriter": true})
+        json!({"compatibility": self.level().map(Level::name), "compatibilityPolicy": self.policy().map(Policy::name), "permittedWriter": true, "allowPlain": true})
     }
 
     /// Judges `new`, and applies the approvals.
@@ -176,7 +202,10 @@ impl<'a> SubjectCheck<'a> {
 
     /// Judges `new` for a command that only explains, and so neither applies nor offers an approval.
     pub async fn explain(&self, new: &LinkedSchema, opinion: Opinion<'_>) -> Result<SchemaReport, Failure> {
-        Ok(Box::pin(self.assess(new, opinion)).await?.0.report)
+        let mut report = Box::pin(self.assess(new, opinion)).await?.0.report;
+        // A producer always sends the types of its references inside.
+        report.findings.retain(|finding| finding.kind != "REFERENCE_LOST");
+        Ok(report)
     }
 
     /// Returns the outcome before any approval, and the history that was compared. That is `None` if the schema is
@@ -208,6 +237,14 @@ impl<'a> SubjectCheck<'a> {
         }
 
         self.reconcile(&mut outcome, &answer, &history).await?;
+        if !matches!(self.effect, Effect::ReturnsExisting) {
+            let overreach = Box::pin(self.find_overreach(new, outcome.rules.as_ref())).await?;
+            outcome.report.add_problems(overreach, new);
+        }
+        let of_project =
+            weaker_level(self.state, &self.settings).into_iter().chain(self.neighbourhood.problems.clone());
+        outcome.report.add_problems(of_project, new);
+
         if new.parsed().is_ok() {
             comparer.conclude(&mut outcome.report, &Neighbours::default())?;
         }
@@ -236,16 +273,18 @@ impl<'a> SubjectCheck<'a> {
             Err(_) => return Ok(()),
         };
 
-        let names_version = matches!(self.effect, Effect::AddsNumbered | Effect::Reverts(_));
-        let hazards = match Box::pin(review_contract(self.client, self.state, new, &self.settings, names_version)).await
-        {
+        let hazards = match Box::pin(review_contract(self, new)).await {
             Ok(contract) => {
                 outcome.newly_encrypted = contract.newly_encrypted;
                 outcome.rules = Some(contract.in_registry);
+                outcome.exposures = contract.exposures;
                 contract.hazards
             }
             Err(why) if is_denied_or_missing(&why) => {
-                let encrypts = latest.is_some_and(|latest| latest.rules.has_encryption());
+                let own = self.settings.own_rules()?;
+                let has_sensitive_tags = !self.settings.project_rules.of_entries.is_empty() && may_have_tags(new, &own);
+                let encrypts = latest.is_some_and(|latest| latest.rules.has_encryption())
+                    || (has_sensitive_tags && !own.has_encryption());
                 let kind = if encrypts { HazardKind::EncryptionUnchecked } else { HazardKind::RulesUnchecked };
                 vec![Hazard::of_schema(kind, format!("The tags and rules are not checked: {why}"))]
             }
@@ -274,8 +313,9 @@ impl<'a> SubjectCheck<'a> {
             report.advice = Suggestions { is_verbose: report.advice.is_verbose, ..Suggestions::default() };
         }
 
-        // A registrar also refuses some losses, which the report explains better than its message.
-        let is_explained = has_break || report.findings.iter().any(Finding::is_loss);
+        // A registrar also refuses some losses and exposures, which the report explains better than its message.
+        let is_explained =
+            has_break || report.findings.iter().any(|finding| finding.is_loss() || finding.is_exposure());
         let unexplained = answer.unexplained_refusals(is_explained);
         if !unexplained.is_empty() {
             report.verdict = SchemaResult::Incompatible;

@@ -4,7 +4,6 @@ use super::hazards::newly_encrypted;
 use super::opinion::{Opinion, try_dry_run};
 use super::review::Review;
 use super::subject_check::{Obstacle, Outcome, SubjectCheck};
-use super::unapplied_rules::UnappliedRules;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use crate::review::history::contract::{RuledSchema, rules_of};
@@ -13,8 +12,9 @@ use crate::review::history::subject_state::{StoredVersion, SubjectState};
 use crate::review::report::finding::{Finding, REFUSED};
 use registrar_api::{SchemaString, Validation};
 use registrar_client::view::ScopeConfig;
-use registrar_client::{Call, Failure, RegistryClient, Reporter, Silent, calls};
-use registrar_explain::hazards::{LatestChange, Rules, encryption_note};
+use registrar_client::{Call, Failure, RegistryClient, Silent, calls};
+use registrar_explain::exposure::LatestChange;
+use registrar_explain::hazards::{Rules, encryption_note};
 use registrar_explain::judge::Cleared;
 use registrar_explain::violations::refusing;
 use registrar_formats::NamedText;
@@ -37,16 +37,9 @@ pub struct SuccessiveVersions<'a> {
 pub struct AddedVersions {
     before: Option<(LinkedSchema, Rules)>,
     added: Vec<(LinkedSchema, Rules)>,
-    unapplied: UnappliedRules,
 }
 
 impl AddedVersions {
-    /// Reports each encryption rule that the last requested version or the subject's configuration declares, but that
-    /// leaves a field as plain text.
-    pub fn report_unapplied_rules(&self, reporter: &dyn Reporter) {
-        self.unapplied.report(reporter);
-    }
-
     /// Returns a note on what producers need for the fields that the last added version starts to encrypt. It assumes
     /// that the registry stores the rules as they were reviewed.
     pub fn encryption_note(&self) -> Result<Option<String>, Failure> {
@@ -70,7 +63,7 @@ impl AddedVersions {
                 name_some(&plain)
             )
         });
-        Ok(LatestChange { warning, note: encryption_note(&encrypted) })
+        Ok(LatestChange { warning, note: encryption_note(&encrypted), ..LatestChange::default() })
     }
 
     fn newly_encrypted(&self, schema: &LinkedSchema, rules: &Rules) -> Result<Vec<String>, Failure> {
@@ -114,7 +107,12 @@ impl<'a> SuccessiveVersions<'a> {
             self.state.assume(self.client, previous, self.state.level(&Settings::default())).await?;
         }
 
-        let settings = Settings { name: of_file.name, accepted: of_file.accepted, ..Settings::of_request(body) };
+        let settings = Settings {
+            name: of_file.name,
+            accepted: of_file.accepted,
+            project_rules: of_file.project_rules,
+            ..Settings::of_request(body)
+        };
         let mut check = SubjectCheck::new(self.client, &self.state, self.review).with_settings(settings);
         check.trial = trial.map(|body| dry_run_call(&self.state.asked, body));
         let mut verdict = None;
@@ -132,12 +130,7 @@ impl<'a> SuccessiveVersions<'a> {
             outcome.report.findings.push(Finding::new(REFUSED, why));
         }
 
-        // Producers use the latest version, so the rules of an earlier request no longer matter.
         let own_rules = rules_of(body, &self.state.asked)?;
-        self.versions.unapplied = UnappliedRules::default();
-        if let Some(in_registry) = &outcome.rules {
-            self.versions.unapplied.add_request(&schema, &own_rules, in_registry);
-        }
         let rules = outcome.rules.as_ref().map_or(own_rules, |in_registry| in_registry.expected.clone());
         self.versions.added.push((schema, rules));
         Ok(outcome)
@@ -175,6 +168,6 @@ async fn dry_run(client: &RegistryClient, subject: &str, body: &Value) -> Result
 }
 
 fn dry_run_call(subject: &str, mut body: Value) -> Call<Validation> {
-    body["pending"] = json!({"permittedWriter": true});
+    body["pending"] = json!({"permittedWriter": true, "allowPlain": true});
     calls::rules::validate(subject, body)
 }

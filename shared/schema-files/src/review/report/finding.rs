@@ -88,7 +88,8 @@ impl From<Problem> for Finding {
                 direction: Some(direction),
                 ..Self::new(SCHEMA_TYPE_CHANGED, "The versions have different languages; use a new subject")
             },
-            Problem::Exposure(hazard) | Problem::Hazard(hazard) => Self::of_hazard(hazard),
+            Problem::Exposure(hazard) | Problem::NewKey(hazard) | Problem::Hazard(hazard) => Self::of_hazard(hazard),
+            Problem::Target(overreach) => Self::new(overreach.kind, overreach.message),
             Problem::EncryptionUnjudged(why) => {
                 Self::of_hazard(Hazard::of_schema(HazardKind::EncryptionUnchecked, why))
             }
@@ -115,6 +116,10 @@ impl Judged for Finding {
 
     fn harms(&self) -> Cow<'_, NamedHarms> {
         Cow::Borrowed(&self.harms)
+    }
+
+    fn hazard_kind(&self) -> Option<HazardKind> {
+        Some(self.hazard.as_ref()?.kind)
     }
 }
 
@@ -175,6 +180,11 @@ impl Finding {
     /// Returns what has approved this finding, if anything has.
     pub fn approval(&self) -> Option<&Approval> {
         if let Resolution::Approved(approval) = &self.resolution { Some(approval) } else { None }
+    }
+
+    /// Returns whether this finding is about a sensitive field that would be plain text, and refuses the schema.
+    pub fn is_exposure(&self) -> bool {
+        self.hazard.is_some() && self.severity == Severity::Refuses(WayPast::Approval)
     }
 
     /// Returns whether the compatibility check reports this finding, as opposed to a loss or any other problem.

@@ -1,5 +1,4 @@
-//! Warns of files that have moved and lost their subjects. The clients of those subjects would never see another
-//! version.
+//! Finds the changed files that have lost their subjects. The clients of those would never see another version.
 
 use crate::files::annotation::Annotation;
 use crate::project::config::PROJECT_FILE;
@@ -8,8 +7,11 @@ use crate::project::graph::SchemaNode;
 use crate::project::search::SchemaKey;
 use crate::review::History;
 use registrar_client::Reporter;
+use registrar_explain::exposure::Role;
+use registrar_explain::judge::Overreach;
 use registrar_model::Subject;
 use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
 
 /// The subjects that a file had in the Git revision and that no file has now, by the key of the schema that had them.
 #[derive(Default)]
@@ -25,35 +27,47 @@ impl LostSubjects {
         Self(old.iter().map(lost_by).collect())
     }
 
-    pub(crate) fn warn_of_moves<'a>(
+    /// Gives each changed file that has lost the subject of a topic that problem. A file that has moved and lost another
+    /// subject gets a warning, which is also returned for CI.
+    pub(crate) fn review<'a>(
         &self,
-        histories: impl Iterator<Item = &'a History>,
+        histories: impl Iterator<Item = &'a mut History>,
         reporter: &dyn Reporter,
     ) -> Vec<Annotation> {
-        let annotations: Vec<_> = histories.filter_map(|history| self.annotate_move(history)).collect();
-        for annotation in &annotations {
-            reporter.warn(&annotation.message);
+        let mut annotations = Vec::new();
+        for history in histories {
+            let new = Rc::clone(&history.new.own);
+            let Some(old) = history.earlier.back().map(|old| Rc::clone(&old.own)) else { continue };
+            let Some((file, lost)) = new.file.as_ref().zip(self.0.get(&old.identity())) else { continue };
+            let has_moved = old.path() != new.path();
+            if !has_moved && old.text == new.text {
+                continue;
+            }
+
+            let (of_topics, others): (Vec<_>, Vec<_>) =
+                lost.iter().cloned().partition(|subject| Role::of_name(subject) == Role::CarriesRecords);
+            for subject in of_topics {
+                let message = describe(history, &file.label, &subject, has_moved);
+                history.overreach.push(Overreach::subject_lost(&subject, message));
+            }
+            if has_moved && !others.is_empty() {
+                let message = describe(history, &file.label, &others.join(", "), has_moved);
+                reporter.warn(&message);
+                annotations.push(Annotation { file: file.label.clone(), line: None, kind: "SUBJECT_LOST", message });
+            }
         }
         annotations
     }
+}
 
-    fn annotate_move(&self, history: &History) -> Option<Annotation> {
-        let new = &history.new.own;
-        let old = &history.earlier.back()?.own;
-        let lost = self.0.get(&old.identity())?;
-        if lost.is_empty() || old.path() == new.path() {
-            return None;
-        }
-
-        let file = new.file.as_ref()?.label.clone();
-        let pattern = glob::Pattern::escape(history.settings.name.as_ref().unwrap_or(&file));
-        let type_name = new.member.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
-        let message = format!(
-            "{} has moved and loses the subject {}; to keep it, its rule in {PROJECT_FILE} needs that subject and: files = {}",
-            new.label,
-            lost.join(", "),
-            toml_text::string(&format!("/{pattern}{type_name}"))
-        );
-        Some(Annotation { file, line: None, kind: "SUBJECT_LOST", message })
-    }
+fn describe(history: &History, file: &str, subjects: &str, has_moved: bool) -> String {
+    let new = &history.new.own;
+    let pattern = glob::Pattern::escape(history.settings.name.as_deref().unwrap_or(file));
+    let type_name = new.member.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
+    format!(
+        "{} has {} and loses the subject {subjects}; to keep it, its rule in {PROJECT_FILE} needs that subject and: files = {}",
+        new.label,
+        if has_moved { "moved" } else { "changed" },
+        toml_text::string(&format!("/{pattern}{type_name}"))
+    )
 }

@@ -1,11 +1,12 @@
 //! Why a declared encryption rule or tag is not in force, with the remedy.
 
-use super::case::Case;
-use crate::project::config::PROJECT_FILE;
-use crate::project::config::rule_layer::{RuleLayer, list_of};
+use super::rule_layer::{RuleLayer, disables, list_of};
+use super::sensitivity::Sensitivity;
+use super::surroundings::ForeignOwner;
 use registrar_model::{Rule, Subject};
 use std::fmt;
 
+const PROJECT_FILE: &str = "registrar.toml";
 const SUBJECT_CONFIG: &str = "a narrower configuration";
 
 /// The place that declares an encryption rule or a field's tag: `registrar.toml`, a request, or a configuration in the
@@ -26,8 +27,9 @@ pub(super) enum Origin<'a> {
 }
 
 /// Why a declared rule or tag is not in force. It prints as a clause that can follow "because", and then the remedy.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum UnappliedReason {
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[expect(missing_docs, reason = "the comment of each variant names its fields")]
+pub enum UnappliedReason {
     /// The declared encryption rule or tag is dropped on purpose at `place`: by an empty list, or by a disabled rule of
     /// the same name.
     OnPurpose { place: String },
@@ -42,6 +44,16 @@ pub(super) enum UnappliedReason {
     NotInherited { option: &'static str },
     /// The encryption rule, or the tag that it selects, belongs to another file or subject.
     OfOtherSubject,
+    /// The encryption rule belongs to another environment of `registrar.toml`.
+    OfOtherEnvironment,
+    /// The project declares the encryption rule, but the command does not send it.
+    NotSent,
+    /// Another version encrypts the field, and the text says what would make this one do so.
+    NotKept { remedy: String },
+    /// Another version or subject encrypts the field, and this one has no encryption rule at all.
+    NoRule,
+    /// A CEL rule rewrites the field, so its value may never be written.
+    Masked,
     /// The registry's `overrideRuleSet` replaces the declared rule with another of the same name.
     Overridden,
     /// A rule that is sent with the schema replaces the declared rule, because it has the same name.
@@ -63,20 +75,24 @@ pub(super) enum UnappliedReason {
 impl UnappliedReason {
     /// Returns whether the remedy for this cause is to give the subject a new version. The warning then ends with the
     /// commands that register one.
-    pub(super) fn needs_new_version(&self) -> bool {
+    pub fn needs_new_version(&self) -> bool {
         matches!(self, Self::KeptFromLatest | Self::NoNewVersion)
     }
 
     /// Explains why a new version would not be encrypted by `rule`, which `origin` declares.
-    pub(super) fn of(rule: &Rule, origin: Origin<'_>, case: &Case<'_>) -> Self {
+    pub(super) fn of(rule: &Rule, origin: Origin<'_>, case: &Sensitivity<'_>) -> Self {
         let own_namesake = case.own.namesake(rule);
         if let Origin::Project { layer, narrower } = origin
             && own_namesake != Some(rule)
         {
-            return Self::within_project(rule, layer, narrower);
+            let is_held_back = case.own.rule_set.is_none() && !layer.is_passed_over;
+            return match Self::within_project(rule, layer, narrower) {
+                Self::ReplacedList { .. } if is_held_back => Self::NotSent,
+                reason => reason,
+            };
         }
-        if own_namesake.is_some_and(|own| own.disabled) {
-            return Self::OnPurpose { place: "the schema's own list of rules".to_owned() };
+        if let Some(on_purpose) = Self::opt_out(rule, case).filter(|_| own_namesake != Some(rule)) {
+            return on_purpose;
         }
         if let Origin::Enclosing { option, .. } = origin {
             return Self::within_registry(rule, option, case);
@@ -94,14 +110,26 @@ impl UnappliedReason {
         }
     }
 
-    /// Explains why a subject lacks the encryption of `rule`, which belongs to another file or subject. `layers` are the
-    /// parts of `registrar.toml` that are about the subject's own file.
-    pub(super) fn of_foreign(rule: &Rule, layers: &[RuleLayer], case: &Case<'_>) -> Self {
-        if let Some(dropping) = layers.iter().rfind(|layer| !layer.is_passed_over && layer.drops_on_purpose(rule)) {
-            return Self::OnPurpose { place: dropping.place.clone() };
+    /// Returns the reason for a subject that does without `rule` on purpose, by an empty list or a disabled rule.
+    pub(super) fn opt_out(rule: &Rule, case: &Sensitivity<'_>) -> Option<Self> {
+        if case.expected.contains(rule) {
+            return None;
         }
-        let has_other_tags = |own: &Rule| !own.disabled && own.tags != rule.tags;
-        match Self::within_registry(rule, "defaultRuleSet", case) {
+        if let Some(dropping) = case.layers.iter().rfind(|layer| !layer.is_passed_over && layer.drops_on_purpose(rule))
+        {
+            return Some(Self::OnPurpose { place: dropping.place.clone() });
+        }
+        let is_emptied = case.own.rule_set.is_some() && case.own.all().next().is_none();
+        let is_inherited = disables(case.expected, rule) && !disables(&case.config.overrides, rule);
+        let is_dropped = is_emptied || disables(case.own, rule) || is_inherited;
+        is_dropped.then(|| Self::OnPurpose { place: "the schema's own list of rules".to_owned() })
+    }
+
+    /// Explains why a subject lacks the encryption of `rule`, which belongs to another file, subject or environment.
+    pub(super) fn of_foreign(rule: &Rule, owner: ForeignOwner, case: &Sensitivity<'_>) -> Self {
+        let has_other_tags = |own: &Rule| own.tags != rule.tags;
+        match Self::opt_out(rule, case).unwrap_or_else(|| Self::within_registry(rule, "defaultRuleSet", case)) {
+            Self::NotInherited { .. } if owner == ForeignOwner::Environment => Self::OfOtherEnvironment,
             Self::NotInherited { .. } if case.own.namesake(rule).is_some_and(has_other_tags) => Self::ReplacedByOwn,
             Self::NotInherited { .. } => Self::OfOtherSubject,
             on_purpose => on_purpose,
@@ -127,7 +155,7 @@ impl UnappliedReason {
 
     /// Explains why `rule`, which the subject's context or the whole registry declares, is not in the configuration
     /// that is in force for the subject.
-    fn within_registry(rule: &Rule, option: &'static str, case: &Case<'_>) -> Self {
+    fn within_registry(rule: &Rule, option: &'static str, case: &Sensitivity<'_>) -> Self {
         for (own_option, rules) in case.config.rule_sets() {
             let is_emptied = own_option == option && rules.rule_set.is_some() && rules.all().next().is_none();
             if is_emptied || rules.namesake(rule).is_some_and(|own| own.disabled) {
@@ -171,6 +199,19 @@ impl fmt::Display for UnappliedReason {
                  the rule and such tags in the [[subjects]] entry of each such file in {PROJECT_FILE}, once the consumers \
                  can decrypt; to do without on purpose, repeat the whole rule there with `disabled = true`"
             ),
+            Self::OfOtherEnvironment => write!(
+                f,
+                "this environment lacks the rule; to encrypt here too, repeat it in {PROJECT_FILE}; to do without on purpose, \
+                 write `rules.domainRules = []` for this environment"
+            ),
+            Self::NotSent => f.write_str("only `registrar push` adds it to a subject that has such fields already"),
+            Self::NotKept { remedy } => write!(f, "the new version lacks what selects the field there; {remedy}"),
+            Self::NoRule => write!(
+                f,
+                "the new version has no such rule; repeat it in {PROJECT_FILE}, or write `rules.domainRules = []` there to \
+                 do without on purpose"
+            ),
+            Self::Masked => f.write_str("a CEL rule rewrites it instead; check that this hides the value"),
             Self::Overridden => f.write_str(
                 "the registry's overrideRuleSet replaces it with another rule of that name; correct that rule, or rename one of them",
             ),

@@ -1,7 +1,6 @@
 //! Metadata and data contract rules, read as a registry stores them and merged as a registration merges them.
 
-use super::encryption::{EncryptionRule, encryption_rules, has_type, is_encryption};
-use super::scope_config::ScopeConfig;
+use crate::encryption_rules::{EncryptionRule, encryption_rules, has_type, is_encryption};
 use registrar_api as api;
 use registrar_model::{EnableAt, JavaString, Metadata, Rule, RuleKind, RuleMode, RuleSet};
 use serde::de::Error as _;
@@ -86,12 +85,6 @@ impl Rules {
         self.rule_set.iter().flat_map(RuleSet::rules)
     }
 
-    /// Returns the metadata and rules that a new version gets if its request has these ones. That depends on the
-    /// `previous` version, and on the subject's configuration `config` (rest-api.md §6.1 C4).
-    pub fn effective(&self, previous: Option<&Self>, config: &ScopeConfig) -> Result<Self, Error> {
-        Ok(config.parse_rules()?.apply(self, previous))
-    }
-
     /// Returns every rule whose type is about encryption, each with the reason why clients do not run it, if any.
     pub fn encryption_rules(&self) -> Vec<EncryptionRule<'_>> {
         encryption_rules(self.rule_set.as_ref())
@@ -100,6 +93,14 @@ impl Rules {
     /// Returns the rules with which clients encrypt what they write.
     pub fn client_encryption(&self) -> Vec<&Rule> {
         self.encryption_rules().into_iter().filter(EncryptionRule::runs_in_clients).map(|found| found.rule).collect()
+    }
+
+    /// Returns a parameter of `rule` as clients find it: in the rule, or else in the properties of the metadata. An
+    /// empty value gives `None`.
+    pub fn parameter<'a>(&'a self, rule: &'a Rule, name: &str) -> Option<&'a str> {
+        let own = rule.params.as_ref().and_then(|params| params.get(&JavaString::from(name)));
+        let value = own.map(String::as_str).or_else(|| self.metadata.as_ref()?.property(name));
+        value.filter(|value| !value.is_empty())
     }
 
     /// Returns the rule in this set that has the same name as `rule`, if any. When rule sets are merged, one of the two

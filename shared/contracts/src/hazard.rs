@@ -26,6 +26,14 @@ pub struct Hazard {
 pub enum HazardKind {
     /// A field that the previous version encrypts would be written as plain text with the new version.
     EncryptionEnds,
+    /// A sensitive field that the previous version lacks, or has without that tag, would be written as plain text.
+    FieldExposed,
+    /// A field has a tag that an encryption rule selects, but in a place where clients do not act on it.
+    TagIgnored,
+    /// A configuration no longer gives an encryption rule, or all that the rule selected, to later subjects.
+    RuleEnds,
+    /// A pulled rule names another key encryption key than the registry has for the subject.
+    OtherKek,
     /// A value that was encrypted may be written as plain text, depending on what producers send.
     EncryptionAtRisk,
     /// A rule selects a field for encryption whose type some clients do not encrypt.
@@ -43,7 +51,7 @@ pub enum HazardKind {
     RuleWithoutField,
     /// The tags and rules cannot be checked, as when the schema is too large, or `registrar.toml` no longer has them.
     RulesUnchecked,
-    /// The tags and rules cannot be checked, and the previous version has an active rule for field encryption.
+    /// The tags and rules cannot be checked, and one of the two versions encrypts.
     EncryptionUnchecked,
     /// A subject whose name ends in `-key` gets a new schema id. The id is part of each key's bytes, so equal keys can
     /// move to other partitions.
@@ -64,7 +72,10 @@ impl HazardKind {
             Self::EncryptionEnds => "ENCRYPTION_ENDS",
             Self::EncryptionAtRisk => "ENCRYPTION_AT_RISK",
             Self::TypeNotEncrypted => "TYPE_NOT_ENCRYPTED",
-            Self::TagMisplaced => "TAG_MISPLACED",
+            Self::FieldExposed => "FIELD_EXPOSED",
+            Self::RuleEnds => "RULE_ENDS",
+            Self::OtherKek => "OTHER_KEK",
+            Self::TagIgnored | Self::TagMisplaced => "TAG_MISPLACED",
             Self::TagCase => "TAG_CASE",
             Self::TagWithoutField => "TAG_WITHOUT_FIELD",
             Self::TagDropped => "TAG_DROPPED",
@@ -84,7 +95,12 @@ impl Hazard {
         Self { kind, name: String::new(), site: Site::default(), message }
     }
 
-    pub(super) fn of_field(kind: HazardKind, field: &FieldNode, message: String) -> Self {
+    /// Returns a hazard about the thing of this `name`, which has no place in the new version.
+    pub fn of_name(kind: HazardKind, name: impl Into<String>, message: String) -> Self {
+        Self { name: name.into(), ..Self::of_schema(kind, message) }
+    }
+
+    pub(crate) fn of_field(kind: HazardKind, field: &FieldNode, message: String) -> Self {
         Self { kind, name: field.full_name.clone(), site: field.site.clone(), message }
     }
 }

@@ -4,15 +4,15 @@
 //! such as `message.address.city` or `message['city']`, and a guard of a field rule such as `name == 'city'`. A rule
 //! within the schema selects from `this`.
 
-use super::hazard::{Hazard, HazardKind};
-use super::tagged_fields::TaggedFields;
-use crate::tokens::{Token, tokens};
-use registrar_client::view::{has_type, rule_name};
+use crate::encryption_rules::{has_type, rule_name};
+use crate::hazard::{Hazard, HazardKind};
+use crate::tagged_fields::TaggedFields;
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
+use registrar_text::{Token, tokens};
 
 /// Returns a hazard for each field that a CEL rule is found to read, and that the new schema lacks. It checks the rules
 /// of the rule set, and then those that are written inside the schema.
-pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Vec<Hazard> {
+pub(crate) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Vec<Hazard> {
     let mut hazards = Vec::new();
     for rule in new.contract.active_rules() {
         let is_field_rule = has_type(rule, "CEL_FIELD");

@@ -1,6 +1,5 @@
 //! Splits a schema file into tokens with their positions in the text, which a parsed schema does not have.
 
-use std::borrow::Cow;
 use std::ops::Range;
 
 /// One token of a schema's text, with its position: a word, a punctuation character, or a quoted string.
@@ -14,27 +13,17 @@ pub struct Token<'a> {
     /// The number of braces and square brackets that enclose the token. A bracket does not enclose itself.
     pub depth: usize,
     /// The token's range of bytes in the text, including the quotes of a string.
-    pub(crate) bytes: Range<usize>,
+    pub bytes: Range<usize>,
 }
 
-impl<'a> Token<'a> {
+impl Token<'_> {
     /// Returns whether the token is a quoted string.
-    #[doc(hidden)]
     pub fn is_quoted(&self) -> bool {
         self.bytes.len() > self.text.len()
     }
 
-    /// Returns the token's text with its JSON escape sequences decoded.
-    pub(crate) fn unescaped(&self) -> Cow<'a, str> {
-        if self.text.contains('\\')
-            && let Ok(text) = serde_json::from_str::<String>(&format!("\"{}\"", self.text))
-        {
-            return text.into();
-        }
-        self.text.into()
-    }
-
-    pub(crate) fn is(&self, sign: &str) -> bool {
+    /// Returns whether the token is this punctuation character.
+    pub fn is(&self, sign: &str) -> bool {
         self.is_sign && self.text == sign
     }
 }

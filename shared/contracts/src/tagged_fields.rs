@@ -1,27 +1,27 @@
 //! Collects the tags of each field of a schema, such as `PII`, from both the schema's text and its metadata.
 
-use super::contract::Contract;
-use registrar_client::view::rule_tags;
+use crate::contract::Contract;
+use crate::encryption_rules::rule_tags;
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
 use registrar_formats::search::PathSteps;
 use registrar_model::{JavaString, Rule};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-pub(super) struct TaggedFields<'a> {
-    pub(super) contract: Contract<'a>,
-    pub(super) graph: FieldGraph,
+pub(crate) struct TaggedFields<'a> {
+    pub(crate) contract: Contract<'a>,
+    pub(crate) graph: FieldGraph,
     /// The paths under `tags` in the metadata that match at least one field of the schema.
-    pub(super) matched_paths: HashSet<&'a str>,
+    pub(crate) matched_paths: HashSet<&'a str>,
     /// The tags of each field, from both the schema and the metadata, by the field's full name. A JSON property has
     /// those of all its declarations.
     tags: HashMap<String, BTreeSet<String>>,
     /// The tags that come from the metadata, and so hold for every declaration of a field.
-    metadata_tags: HashMap<String, BTreeSet<&'a str>>,
+    pub(crate) metadata_tags: HashMap<String, BTreeSet<&'a str>>,
 }
 
 impl<'a> TaggedFields<'a> {
-    pub(super) fn build(contract: Contract<'a>) -> Result<Self, SchemaError> {
+    pub(crate) fn build(contract: Contract<'a>) -> Result<Self, SchemaError> {
         let graph = FieldGraph::build(contract.schema)?;
         let mut matched_paths = HashSet::new();
         let mut tags: HashMap<String, BTreeSet<String>> = HashMap::new();
@@ -45,28 +45,33 @@ impl<'a> TaggedFields<'a> {
         Ok(Self { contract, graph, matched_paths, tags, metadata_tags })
     }
 
-    pub(super) fn tags_of(&self, full_name: &str) -> impl Iterator<Item = &str> {
+    pub(crate) fn tags_of(&self, full_name: &str) -> impl Iterator<Item = &str> {
         self.tags.get(full_name).into_iter().flatten().map(String::as_str)
     }
 
-    pub(super) fn has_tag(&self, full_name: &str, tag: &str) -> bool {
+    pub(crate) fn has_tag(&self, full_name: &str, tag: &str) -> bool {
         self.tags.get(full_name).is_some_and(|tags| tags.contains(tag))
     }
 
     /// Returns whether this declaration of a field has one of the rule's tags. A rule without tags selects every field.
-    pub(super) fn is_selected(&self, field: &FieldNode, rule: &Rule) -> bool {
+    pub(crate) fn is_selected(&self, field: &FieldNode, rule: &Rule) -> bool {
         let from_metadata = self.metadata_tags.get(&field.full_name);
         let has_tag =
             |tag| field.tags.iter().any(|own| own == tag) || from_metadata.is_some_and(|tags| tags.contains(tag));
         rule_tags(rule).next().is_none() || rule_tags(rule).any(has_tag)
     }
 
-    pub(super) fn rule_with_tag(&self, tag: &str) -> Option<&'a Rule> {
+    /// Returns whether a rule that encrypts has this tag.
+    pub(crate) fn encrypts_tag(&self, tag: &str) -> bool {
+        self.contract.any_encryption().into_iter().flat_map(rule_tags).any(|wanted| wanted == tag)
+    }
+
+    pub(crate) fn rule_with_tag(&self, tag: &str) -> Option<&'a Rule> {
         self.contract.active_rules().find(|rule| rule_tags(rule).any(|wanted| wanted == tag))
     }
 }
 
 /// Returns the last part of a dotted name.
-pub(super) fn simple_name(full_name: &str) -> &str {
+pub(crate) fn simple_name(full_name: &str) -> &str {
     full_name.rsplit('.').next().unwrap_or(full_name)
 }

@@ -1,16 +1,16 @@
 //! Finds the tags that have no effect: misplaced, misspelt in their case, or with a path that names no field.
 
-use super::encryption::pair_fields;
-use super::hazard::{Hazard, HazardKind};
-use super::tagged_fields::{TaggedFields, simple_name};
-use registrar_client::view::{rule_name, rule_tags};
+use crate::encryption::pair_fields;
+use crate::encryption_rules::{rule_name, rule_tags};
+use crate::hazard::{Hazard, HazardKind};
+use crate::tagged_fields::{TaggedFields, simple_name};
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldNode, StrayPlace, StrayTags};
 use registrar_formats::search::PathSteps;
 use registrar_model::JavaString;
 use std::collections::HashSet;
 
-pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Result<Vec<Hazard>, SchemaError> {
+pub(crate) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Result<Vec<Hazard>, SchemaError> {
     let mut hazards = Vec::new();
     for stray in &new.graph.stray_tags {
         hazards.extend(stray.tags.iter().filter_map(|tag| check_stray_tag(new, stray, tag)));
@@ -36,7 +36,7 @@ pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> R
 /// Returns a hazard for each field that loses a tag from `old` to `new`, unless a `known` hazard is about that field
 /// already. A tag can be lost after `registrar tag`, which changes only the registered text, so that the next version
 /// from a file lacks its tags.
-pub(super) fn check_dropped(old: &TaggedFields<'_>, new: &TaggedFields<'_>, known: &[Hazard]) -> Vec<Hazard> {
+pub(crate) fn check_dropped(old: &TaggedFields<'_>, new: &TaggedFields<'_>, known: &[Hazard]) -> Vec<Hazard> {
     let explained: HashSet<_> = known.iter().map(|hazard| &hazard.name).collect();
     let mut hazards = Vec::new();
     for (before, after) in pair_fields(&old.graph, &new.graph) {
@@ -104,9 +104,17 @@ fn check_stray_tag(fields: &TaggedFields<'_>, stray: &StrayTags, tag: &str) -> O
         ),
     };
 
-    let kind =
-        if matches!(stray.place, StrayPlace::UnderKey(_)) { HazardKind::TagCase } else { HazardKind::TagMisplaced };
+    // Another key, or a tag on a whole type, may be meant as a label.
+    let kind = match stray.place {
+        StrayPlace::UnderKey(_) => HazardKind::TagCase,
+        StrayPlace::UnderShortKey(_) | StrayPlace::OnType => HazardKind::TagMisplaced,
+        StrayPlace::NotInList | StrayPlace::OnUnnamedType | StrayPlace::BelowKeyword(_) => kind_of_ignored(fields, tag),
+    };
     Some(Hazard { kind, name: owner.clone(), site: stray.site.clone(), message })
+}
+
+fn kind_of_ignored(fields: &TaggedFields<'_>, tag: &str) -> HazardKind {
+    if fields.encrypts_tag(tag) { HazardKind::TagIgnored } else { HazardKind::TagMisplaced }
 }
 
 fn check_case(fields: &TaggedFields<'_>, field: &FieldNode, tag: &str) -> Option<Hazard> {
@@ -135,7 +143,7 @@ fn check_field_type(fields: &TaggedFields<'_>, field: &FieldNode, tag: &str) -> 
         "the fields inside it do not inherit tags; tag each of them"
     };
     let message = format!("The rule {rule} ignores the tag {tag} of {}, because {reason}.", field.full_name);
-    Some(Hazard::of_field(HazardKind::TagMisplaced, field, message))
+    Some(Hazard::of_field(kind_of_ignored(fields, tag), field, message))
 }
 
 fn check_unmatched_path(

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashSet};
 
 /// The declarations of fields that are encrypted, from which follows whether the values of any other one are.
 #[derive(Default)]
-pub(super) struct EncryptedDeclarations<'f> {
+pub(crate) struct EncryptedDeclarations<'f> {
     /// The full name and the branches of each encrypted declaration.
     exact: HashSet<(&'f str, &'f [Branch])>,
     /// The same, and each full name with every beginning of those branches.
@@ -27,7 +27,7 @@ impl<'f> FromIterator<&'f FieldNode> for EncryptedDeclarations<'f> {
 impl EncryptedDeclarations<'_> {
     /// Returns whether the values that `field` describes are encrypted: by this declaration, by another one in the same
     /// or an enclosing branch, or by one in a branch within.
-    pub(super) fn covers(&self, field: &FieldNode) -> bool {
+    pub(crate) fn covers(&self, field: &FieldNode) -> bool {
         self.enclosing.contains(&(field.full_name.as_str(), &field.branches[..]))
             || places_around(field).any(|place| self.exact.contains(&place))
     }
@@ -74,7 +74,7 @@ fn pool_unmatched<'f>(tallies: &Tallies<'f>, other: &Tallies<'_>) -> BTreeMap<(&
 
 /// Returns the declarations of `new` that are plain text in a branch whose property was encrypted in `old`. A branch
 /// that is only added or only removed loses nothing.
-pub(super) fn lost_in_branches<'f>(
+pub(crate) fn lost_in_branches<'f>(
     old: (&FieldGraph, &EncryptedDeclarations<'_>),
     new: (&'f FieldGraph, &EncryptedDeclarations<'_>),
 ) -> Vec<&'f FieldNode> {

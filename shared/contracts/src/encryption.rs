@@ -1,29 +1,54 @@
 //! Finds the fields that one version encrypts and the next one writes as plain text.
 
-use super::branches::{EncryptedDeclarations, lost_in_branches};
-use super::contract::Contract;
-use super::coverage::{encrypted_by_clients, plain_in_some_branch, select};
-use super::hazard::{Hazard, HazardKind};
-use super::tagged_fields::{TaggedFields, simple_name};
-use registrar_client::view::{Obstacle, encryption_rules, has_type, rule_name, rule_tags};
+use crate::branches::{EncryptedDeclarations, lost_in_branches};
+use crate::contract::Contract;
+use crate::coverage::{encrypted, encrypted_by_clients, is_masked, plain_in_some_branch};
+use crate::encryption_rules::{Obstacle, encryption_rules, has_type, rule_name, rule_tags};
+use crate::hazard::{Hazard, HazardKind};
+use crate::tagged_fields::{TaggedFields, simple_name};
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
+use registrar_formats::review::Site;
 use registrar_model::{Rule, SchemaType};
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::fmt;
 
-/// A map from the full name of each field that is selected for encryption to the first rule that selects it.
-type EncryptedFields<'a> = BTreeMap<&'a str, &'a Rule>;
+/// A map from the full name of each field that is encrypted to the first rule that selects it.
+pub(crate) type EncryptedFields<'a> = BTreeMap<&'a str, &'a Rule>;
+
+/// A field whose encryption begins with a version. It prints as its name, and says so if some branch stays plain text.
+pub struct NewlyEncrypted {
+    /// The field's full name.
+    pub name: String,
+    /// Where the field is declared.
+    pub site: Site,
+    is_partly_plain: bool,
+}
+
+impl fmt::Display for NewlyEncrypted {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let limit = if self.is_partly_plain { " (only in the branches that tag it)" } else { "" };
+        write!(f, "{}{limit}", self.name)
+    }
+}
+
+/// Returns a hazard for each field that `old` encrypts, and that stays in `new` as plain text.
+pub fn find_ended_encryption(old: Contract<'_>, new: Contract<'_>) -> Result<Vec<Hazard>, SchemaError> {
+    let mut hazards = check(&TaggedFields::build(old)?, &TaggedFields::build(new)?);
+    let mut seen = HashSet::new();
+    hazards.retain(|hazard| hazard.kind == HazardKind::EncryptionEnds && seen.insert(hazard.name.clone()));
+    Ok(hazards)
+}
 
 /// Returns a hazard for each field that the old version encrypts, and that producers would or could write as plain text
 /// with the new version.
-pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazard> {
+pub(crate) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazard> {
     let encrypted_before = encrypted_fields(old);
     if encrypted_before.is_empty() {
         return Vec::new();
     }
 
-    let stops_in_clients = !old.contract.client_encryption().is_empty() && new.contract.client_encryption().is_empty();
-    let encrypted_now = if stops_in_clients { EncryptedFields::new() } else { encrypted_fields(new) };
+    let encrypted_now = encrypted_after(old, new);
     let mut hazards = Vec::new();
     let pairs = pair_fields(&old.graph, &new.graph);
     for &(old_field, new_field) in &pairs {
@@ -37,6 +62,16 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
         } else {
             format!(" as {}", old_field.full_name)
         };
+        if is_masked(new, new_field) {
+            let message = format!(
+                "{} was encrypted{former_name} by the rule {}, and is now only rewritten by a CEL rule; check that this hides it.",
+                new_field.full_name,
+                rule_name(rule)
+            );
+            hazards.push(Hazard::of_field(HazardKind::EncryptionAtRisk, new_field, message));
+            continue;
+        }
+
         let message = format!(
             "{} was encrypted{former_name} by the rule {}, and producers would now write it as plain text; {}.",
             new_field.full_name,
@@ -80,7 +115,7 @@ fn check_branches(
 }
 
 fn selected_declarations<'f>(fields: &'f TaggedFields<'_>) -> EncryptedDeclarations<'f> {
-    select(fields, &fields.contract.any_encryption()).into_iter().map(|found| found.field).collect()
+    encrypted(fields, &fields.contract.any_encryption()).into_iter().map(|found| found.field).collect()
 }
 
 /// Returns a hazard for each unencrypted field that has the name of an encrypted field, and now comes before it in the
@@ -116,9 +151,11 @@ fn check_union_order(
     hazards
 }
 
-/// Returns the full names of the fields that `new` encrypts and `old` does not. The name of a JSON property says so if it
-/// stays plain text in some branch of a union.
-pub(super) fn newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<String>, SchemaError> {
+/// Returns the fields that clients encrypt in `new`, but not in `old`, in the order of their names.
+pub fn find_newly_encrypted_fields(
+    old: Option<Contract<'_>>,
+    new: Contract<'_>,
+) -> Result<Vec<NewlyEncrypted>, SchemaError> {
     let new = TaggedFields::build(new)?;
     let mut fields = encrypted_by_clients(&new);
     let partly_plain = plain_in_some_branch(&new);
@@ -135,8 +172,13 @@ pub(super) fn newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> R
         }
     }
 
-    let limit = |name| if partly_plain.contains(name) { " (only in the branches that tag it)" } else { "" };
-    Ok(fields.into_iter().map(|name| format!("{name}{}", limit(name))).collect())
+    let sites: HashMap<_, _> = new.graph.fields().map(|field| (field.full_name.as_str(), &field.site)).collect();
+    let describe = |name: &str| NewlyEncrypted {
+        name: name.to_owned(),
+        site: sites[name].clone(),
+        is_partly_plain: partly_plain.contains(name),
+    };
+    Ok(fields.into_iter().map(describe).collect())
 }
 
 /// Finds each unencrypted field in a union's branch that has the same name as an encrypted field in a later branch. The
@@ -231,38 +273,8 @@ fn check_removed_numbers(
     hazards
 }
 
-pub(super) fn check_returned(
-    older: &[Contract<'_>],
-    latest: Contract<'_>,
-    new: Contract<'_>,
-) -> Result<Vec<Hazard>, SchemaError> {
-    let latest = TaggedFields::build(latest)?;
-    let new = TaggedFields::build(new)?;
-    let mut settled: HashSet<_> = encrypted_fields(&new).into_keys().map(str::to_owned).collect();
-    settled.extend(pair_fields(&latest.graph, &new.graph).into_iter().map(|(_, after)| after.full_name.clone()));
-    let mut hazards = Vec::new();
-    // Only the last version that had a field counts.
-    for &old in older.iter().rev() {
-        let old = TaggedFields::build(old)?;
-        let was_encrypted = encrypted_fields(&old);
-        for (before, after) in pair_fields(&old.graph, &new.graph) {
-            if settled.insert(after.full_name.clone())
-                && let Some(rule) = was_encrypted.get(before.full_name.as_str())
-            {
-                let message = format!(
-                    "{} was tagged for the rule {} before it was removed, and returns as plain text; {}.",
-                    after.full_name,
-                    rule_name(rule),
-                    remedy(&new, after, rule)
-                );
-                hazards.push(Hazard::of_field(HazardKind::EncryptionAtRisk, after, message));
-            }
-        }
-    }
-    Ok(hazards)
-}
-
-fn remedy(new: &TaggedFields<'_>, field: &FieldNode, old_rule: &Rule) -> String {
+/// Returns what makes `new` encrypt a `field` that `old_rule` has encrypted.
+pub(crate) fn remedy(new: &TaggedFields<'_>, field: &FieldNode, old_rule: &Rule) -> String {
     let successor = encryption_rules(new.contract.rule_set).into_iter().find(|found| found.rule.name == old_rule.name);
     let rule = match successor.map(|found| (found.rule, found.obstacle)) {
         Some((rule, None)) => rule,
@@ -274,14 +286,21 @@ fn remedy(new: &TaggedFields<'_>, field: &FieldNode, old_rule: &Rule) -> String 
     };
     match rule_tags(rule).next() {
         Some(tag) if !new.is_selected(field, rule) => format!("give the field the tag {tag}"),
+        _ if field.skipped.is_some() => "keep the field where clients reach it".to_owned(),
         _ => "keep the type of the field".to_owned(),
     }
 }
 
-/// Returns the fields that a version selects for encryption, whether clients or a gateway run its rules.
-fn encrypted_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
-    let selections = select(fields, &fields.contract.any_encryption());
+/// Returns the fields that a version encrypts, whether clients or a gateway run its rules.
+pub(crate) fn encrypted_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
+    let selections = encrypted(fields, &fields.contract.any_encryption());
     selections.into_iter().map(|found| (found.field.full_name.as_str(), found.rule)).collect()
+}
+
+/// Returns the fields that `new` encrypts, as a successor of `old`. A gateway does not make up for clients that stop.
+pub(crate) fn encrypted_after<'a>(old: &TaggedFields<'_>, new: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
+    let stops_in_clients = !old.contract.client_encryption().is_empty() && new.contract.client_encryption().is_empty();
+    if stops_in_clients { EncryptedFields::new() } else { encrypted_fields(new) }
 }
 
 /// A name or Protobuf number by which a field of the new version is matched with one of the old version.
@@ -293,7 +312,7 @@ enum FieldKey<'a> {
 
 /// Returns the old and the new form of each field that both versions have. Fields match by name, alias or Protobuf
 /// number, within matching records. Records match if they have the same name, or are the types of matching fields.
-pub(super) fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(&'a FieldNode, &'a FieldNode)> {
+pub(crate) fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(&'a FieldNode, &'a FieldNode)> {
     let mut pending_record_pairs: Vec<_> = old.records.keys().rev().map(|name| (name, name)).collect();
     pending_record_pairs.extend(pair_types(&old.roots, &new.roots, new));
 

@@ -1,7 +1,7 @@
 //! `Contract`, a schema version as a serializer gets it: the schema with its references, metadata and rules.
 
-use crate::explanation::Version;
-use registrar_client::view::{EncryptionRule, Rules, encryption_rules, has_type};
+use crate::encryption_rules::{EncryptionRule, encryption_rules};
+use crate::rules::Rules;
 use registrar_formats::{NamedText, Schema};
 use registrar_model::{EnableAt, Metadata, Rule, RuleSet};
 
@@ -20,12 +20,6 @@ pub struct Contract<'a> {
     pub rule_set: Option<&'a RuleSet>,
 }
 
-impl<'a> From<&'a Version> for Contract<'a> {
-    fn from(version: &'a Version) -> Self {
-        Self::new(&version.schema, &version.references)
-    }
-}
-
 impl<'a> Contract<'a> {
     /// Returns a contract without metadata and rules.
     pub fn new(schema: &'a Schema, references: &'a [NamedText]) -> Self {
@@ -38,7 +32,7 @@ impl<'a> Contract<'a> {
         Self { metadata: rules.metadata.as_ref(), rule_set: rules.rule_set.as_ref(), ..self }
     }
 
-    pub(super) fn has_tags_or_rules(self) -> bool {
+    pub(crate) fn has_tags_or_rules(self) -> bool {
         self.active_rules().next().is_some()
             || self.metadata.is_some_and(|metadata| !metadata.tags.is_empty())
             || may_have_tags_key(self.schema.text())
@@ -52,25 +46,21 @@ impl<'a> Contract<'a> {
         has_rules(self.schema.text()) || self.references.iter().any(|reference| has_rules(&reference.text))
     }
 
-    pub(super) fn encrypts_fields(self) -> bool {
-        self.active_rules().any(|rule| has_type(rule, "ENCRYPT"))
-    }
-
     /// Returns the domain and encoding rules that are not disabled, or none if the rule set has `enableAt` NONE.
     /// Migration rules are left out, because they read the records of other versions.
-    pub(super) fn active_rules(self) -> impl Iterator<Item = &'a Rule> {
+    pub(crate) fn active_rules(self) -> impl Iterator<Item = &'a Rule> {
         let rule_set = self.rule_set.filter(|rules| rules.enable_at != Some(EnableAt::None));
         let rules = rule_set.into_iter().flat_map(|rules| rules.domain_rules.iter().chain(&rules.encoding_rules));
         rules.filter(|rule| !rule.disabled)
     }
 
     /// Returns the rules with which clients encrypt what they write.
-    pub(super) fn client_encryption(self) -> Vec<&'a Rule> {
+    pub fn client_encryption(self) -> Vec<&'a Rule> {
         self.encryption_where(EncryptionRule::runs_in_clients)
     }
 
     /// Returns the rules that encrypt in clients, or else in a gateway or a server.
-    pub(super) fn any_encryption(self) -> Vec<&'a Rule> {
+    pub(crate) fn any_encryption(self) -> Vec<&'a Rule> {
         self.encryption_where(EncryptionRule::runs_anywhere)
     }
 

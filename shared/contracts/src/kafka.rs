@@ -1,15 +1,15 @@
 //! Finds schema changes that harm a Kafka topic although every record stays readable: a new schema for its keys, or
 //! another first message in a Protobuf file. A subject counts as a topic's if its name ends in `-key` or `-value`.
 
-use super::contract::Contract;
-use super::hazard::{Hazard, HazardKind};
+use crate::contract::Contract;
+use crate::hazard::{Hazard, HazardKind};
 use registrar_formats::review::{Likeness, Site, likeness, outline};
 use registrar_formats::{Schema, SchemaType};
 use registrar_model::Metadata;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-pub(super) fn check_key(subject: &str, old: Contract<'_>, new: Contract<'_>) -> Option<Hazard> {
+pub(crate) fn check_key(subject: &str, old: Contract<'_>, new: Contract<'_>) -> Option<Hazard> {
     if !subject.ends_with("-key") || is_same_content(old, new) {
         return None;
     }
@@ -31,7 +31,7 @@ fn json_references(contract: Contract<'_>) -> BTreeMap<&str, Value> {
     contract.references.iter().map(|reference| (reference.name.as_str(), parse(&reference.text))).collect()
 }
 
-pub(super) fn check_first_message(subject: &str, old: Contract<'_>, new: Contract<'_>) -> Option<Hazard> {
+pub(crate) fn check_first_message(subject: &str, old: Contract<'_>, new: Contract<'_>) -> Option<Hazard> {
     if !subject.ends_with("-value") && !subject.ends_with("-key") {
         return None;
     }

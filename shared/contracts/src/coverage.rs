@@ -1,15 +1,16 @@
 //! Works out which fields of a schema version clients encrypt, from its tags and encryption rules. Every report on
 //! encrypted fields uses [`select`].
 
-use super::branches::EncryptedDeclarations;
-use super::contract::Contract;
-use super::hazard::{Hazard, HazardKind};
-use super::tagged_fields::TaggedFields;
-use registrar_client::view::{EncryptionRule, has_type, rule_name, rule_tags};
-use registrar_formats::SchemaError;
-use registrar_formats::field_graph::{FieldNode, SkippedKeyword};
+use crate::branches::EncryptedDeclarations;
+use crate::contract::Contract;
+use crate::encryption_rules::{EncryptionRule, has_type, rule_name, rule_tags};
+use crate::hazard::{Hazard, HazardKind};
+use crate::tagged_fields::TaggedFields;
+use registrar_formats::field_graph::{FieldGraph, FieldNode, SkippedKeyword};
 use registrar_formats::review::Site;
-use registrar_model::Rule;
+use registrar_formats::{Schema, SchemaError};
+use registrar_model::{JavaString, Metadata, Rule, RuleKind, RuleMode};
+use registrar_text::tokens;
 use std::collections::{BTreeSet, HashSet};
 
 /// The field types that clients can encrypt. Cipher text takes the place of the value, so it fits no other type.
@@ -27,25 +28,17 @@ pub struct SelectedField<'a> {
     pub has_unsupported_type: bool,
 }
 
-/// An encryption rule that selects fields which clients write as plain text, because other rules are in force.
-pub struct UnappliedRule<'a> {
-    /// The rule as it is declared.
-    pub rule: &'a Rule,
-    /// The full names of the fields that the rule would encrypt, and that stay plain text.
-    pub plain_fields: Vec<String>,
-}
-
 /// A field that an encryption rule selects, with the first rule that does so.
-pub(super) struct Selection<'f, 'r> {
-    pub(super) field: &'f FieldNode,
-    pub(super) rule: &'r Rule,
+pub(crate) struct Selection<'f, 'r> {
+    pub(crate) field: &'f FieldNode,
+    pub(crate) rule: &'r Rule,
     /// Whether clients reach the field, and can encrypt its type under one of the rules that select it.
-    pub(super) is_encrypted: bool,
+    pub(crate) is_encrypted: bool,
 }
 
 /// Returns the fields that the encryption `rules` select, including the fields of referenced schemas. It does not check
 /// whether the rules are enabled.
-pub(super) fn select<'f, 'r>(fields: &'f TaggedFields<'_>, rules: &[&'r Rule]) -> Vec<Selection<'f, 'r>> {
+pub(crate) fn select<'f, 'r>(fields: &'f TaggedFields<'_>, rules: &[&'r Rule]) -> Vec<Selection<'f, 'r>> {
     let mut selections = Vec::new();
     for field in fields.graph.fields() {
         let selecting_rules: Vec<_> = rules.iter().copied().filter(|rule| selects(fields, field, rule)).collect();
@@ -58,20 +51,27 @@ pub(super) fn select<'f, 'r>(fields: &'f TaggedFields<'_>, rules: &[&'r Rule]) -
 }
 
 /// Returns the full names of the fields that a client encrypts when it writes a record of this version.
-pub(super) fn encrypted_by_clients<'f>(fields: &'f TaggedFields<'_>) -> BTreeSet<&'f str> {
+pub(crate) fn encrypted_by_clients<'f>(fields: &'f TaggedFields<'_>) -> BTreeSet<&'f str> {
     encrypted_declarations(fields).map(|field| field.full_name.as_str()).collect()
 }
 
 /// Returns the full names of the fields with a declaration that clients do not encrypt.
-pub(super) fn plain_in_some_branch<'f>(fields: &'f TaggedFields<'_>) -> HashSet<&'f str> {
+pub(crate) fn plain_in_some_branch<'f>(fields: &'f TaggedFields<'_>) -> HashSet<&'f str> {
     let encrypted: EncryptedDeclarations<'_> = encrypted_declarations(fields).collect();
     let plain = fields.graph.fields().filter(|field| fields.graph.has_scalar(field) && !encrypted.covers(field));
     plain.map(|field| field.full_name.as_str()).collect()
 }
 
 fn encrypted_declarations<'f>(fields: &'f TaggedFields<'_>) -> impl Iterator<Item = &'f FieldNode> {
-    let selections = select(fields, &fields.contract.client_encryption());
-    selections.into_iter().filter(|found| found.is_encrypted).map(|found| found.field)
+    encrypted(fields, &fields.contract.client_encryption()).into_iter().map(|found| found.field)
+}
+
+/// Returns the declarations that the `rules` encrypt. This is the one definition of an encrypted field: a rule selects
+/// it, clients reach it, and it has a type that holds cipher text.
+pub(crate) fn encrypted<'f, 'r>(fields: &'f TaggedFields<'_>, rules: &[&'r Rule]) -> Vec<Selection<'f, 'r>> {
+    let mut selections = select(fields, rules);
+    selections.retain(|found| found.is_encrypted);
+    selections
 }
 
 /// Returns the fields that clients are told to encrypt, also those of referenced schemas.
@@ -92,30 +92,43 @@ pub fn find_selected_fields(contract: Contract<'_>) -> Result<Vec<SelectedField<
     Ok(selected)
 }
 
-/// Compares the rules that are `declared` for a schema with those that are `in_force` for it. Returns each declared
-/// rule that would encrypt a field which stays plain text.
-pub fn find_unapplied_rules<'a>(
-    declared: Contract<'a>,
-    in_force: Contract<'_>,
-) -> Result<Vec<UnappliedRule<'a>>, SchemaError> {
-    let declared_fields = TaggedFields::build(declared)?;
-    let fields_in_force = TaggedFields::build(in_force)?;
-    let encrypted: EncryptedDeclarations<'_> = encrypted_declarations(&fields_in_force).collect();
-    let selections_in_force = select(&fields_in_force, &in_force.client_encryption());
-    let selected_in_force: EncryptedDeclarations<'_> = selections_in_force.iter().map(|found| found.field).collect();
-
-    let mut unapplied = Vec::new();
-    for rule in declared.client_encryption() {
-        let mut selections = select(&declared_fields, &[rule]);
-        // A field that the rule selects in force too has a report of its own, if clients skip it.
-        selections.retain(|found| found.is_encrypted || !selected_in_force.covers(found.field));
-        selections.retain(|found| has_encryptable_type(found.field, rule) && !encrypted.covers(found.field));
-        if !selections.is_empty() {
-            let plain_fields = selections.iter().map(|found| found.field.full_name.clone()).collect();
-            unapplied.push(UnappliedRule { rule, plain_fields });
-        }
+/// Returns metadata that gives the fields of `contract` the tags of its own metadata, each under its full name. A path
+/// such as `**.name` then means no field of another schema.
+pub fn tags_by_full_name(contract: Contract<'_>) -> Result<Metadata, SchemaError> {
+    let fields = TaggedFields::build(contract)?;
+    let mut resolved = Metadata::default();
+    for (name, tags) in &fields.metadata_tags {
+        resolved.tags.insert(name.as_str().into(), tags.iter().copied().map(JavaString::from).collect());
     }
-    Ok(unapplied)
+    Ok(resolved)
+}
+
+/// Returns whether two schemas declare the same fields with the same types, whatever their docs and tags are.
+pub fn have_same_fields(one: &Schema, other: &Schema) -> Result<bool, SchemaError> {
+    let [one, other] = [FieldGraph::build(one)?, FieldGraph::build(other)?];
+    let [one, other] = [&one, &other]
+        .map(|graph| graph.fields().map(|field| (&field.full_name, &field.types)).collect::<BTreeSet<_>>());
+    Ok(one == other)
+}
+
+/// Returns whether a CEL rule rewrites a field when it is written, so that its value may never reach a record. A rule
+/// without tags counts only if it names the field.
+pub(crate) fn is_masked(fields: &TaggedFields<'_>, field: &FieldNode) -> bool {
+    let names_field = |expression: &str| {
+        tokens(expression)
+            .iter()
+            .any(|token| token.is_quoted() && (token.text == field.name || token.text == field.full_name))
+    };
+    let masks = |rule: &Rule| match rule_tags(rule).next() {
+        Some(_) => fields.is_selected(field, rule),
+        None => rule.expr.as_deref().is_some_and(names_field),
+    };
+    let transforms_on_write = |rule: &&Rule| {
+        has_type(rule, "CEL_FIELD")
+            && rule.kind == RuleKind::Transform
+            && matches!(rule.mode, RuleMode::Write | RuleMode::WriteRead)
+    };
+    fields.contract.active_rules().filter(transforms_on_write).any(masks)
 }
 
 /// Returns whether a version has a tagged field on which no rule acts: no encryption rule that clients run selects the
@@ -158,7 +171,7 @@ pub fn why_rule_is_idle(contract: Contract<'_>, found: &EncryptionRule<'_>) -> R
     )))
 }
 
-pub(super) fn check_types(fields: &TaggedFields<'_>) -> Vec<Hazard> {
+pub(crate) fn check_types(fields: &TaggedFields<'_>) -> Vec<Hazard> {
     let mut hazards = Vec::new();
     for Selection { field, rule, .. } in select(fields, &fields.contract.any_encryption()) {
         let Some(type_name) = unsupported_type(fields, field, rule) else { continue };
@@ -173,7 +186,7 @@ pub(super) fn check_types(fields: &TaggedFields<'_>) -> Vec<Hazard> {
 }
 
 /// Returns a hazard for each field that a rule selects below a keyword which Confluent's Python client skips.
-pub(super) fn check_skipped_keywords(fields: &TaggedFields<'_>) -> Vec<Hazard> {
+pub(crate) fn check_skipped_keywords(fields: &TaggedFields<'_>) -> Vec<Hazard> {
     let selections = select(fields, &fields.contract.any_encryption());
     let reached = selections.iter().filter(|found| found.is_encrypted);
     let encrypted: EncryptedDeclarations<'_> = reached.map(|found| found.field).collect();
@@ -187,7 +200,7 @@ pub(super) fn check_skipped_keywords(fields: &TaggedFields<'_>) -> Vec<Hazard> {
             rule_name(rule),
             field.full_name
         );
-        hazards.push(Hazard::of_field(HazardKind::TagMisplaced, field, message));
+        hazards.push(Hazard::of_field(HazardKind::TagIgnored, field, message));
     }
     hazards
 }

@@ -1,0 +1,149 @@
+//! Predicts what a change of a configuration exposes: in later subjects and versions by its rules, and at once by its
+//! alias.
+
+use super::latest::LatestChange;
+use crate::registry::{Registry, RuledVersion, scope as qualified, visible};
+use registrar_client::calls::Setting;
+use registrar_client::scopes_above;
+use registrar_client::view::{self, ConfigChange, EncryptionChange, ScopeConfig};
+use registrar_contracts::{ConfigRules, Hazard, HazardKind, Rules};
+use registrar_model::Subject;
+use serde_json::{Map, Value};
+
+/// Returns the exposures of setting the options in `change` for a subject or context. `None` stands for a reset.
+pub async fn by_configuration<R: Registry>(
+    registry: &R,
+    scope: &Subject,
+    change: Option<&Map<String, Value>>,
+) -> Result<Vec<Hazard>, R::Error> {
+    let matters = |option: &String| option == "alias" || ConfigRules::OPTIONS.contains(&option.as_str());
+    if change.is_some_and(|change| !change.keys().any(matters)) {
+        return Ok(Vec::new());
+    }
+
+    let call = view::in_force(Setting::Config, scope);
+    if registry.respond(&call).await?.status().as_u16() == 403 {
+        let message =
+            format!("You may not read the configuration of {}, so this change is not judged.", name_of(scope));
+        return Ok(vec![Hazard::of_name(HazardKind::EncryptionUnchecked, name_of(scope), message)]);
+    }
+    let before = visible(registry, call).await?.unwrap_or_default();
+    let after = ScopeConfig::of(&predict(registry, scope, &before, change).await?);
+    let before = ScopeConfig::of(&before);
+
+    let mut exposures = Box::pin(by_alias(registry, scope, &before, &after)).await?;
+    let change = ConfigChange::new(&before, after).map_err(|why| registry.unusable(&why.message))?;
+    exposures.extend(by_narrower_rules(scope, &change));
+    Ok(exposures)
+}
+
+/// Returns the configuration that is in force after `change`. A first configuration copies the inherited rules.
+async fn predict<R: Registry>(
+    registry: &R,
+    scope: &Subject,
+    before: &Value,
+    change: Option<&Map<String, Value>>,
+) -> Result<Value, R::Error> {
+    let Some(change) = change else {
+        let Some(above) = scopes_above(scope).into_iter().nth(1) else { return Ok(Value::Null) };
+        return Ok(visible(registry, view::in_force(Setting::Config, above)).await?.unwrap_or_default());
+    };
+
+    let mut after = before.as_object().cloned().unwrap_or_default();
+    after.extend(change.clone());
+    after.retain(|_, value| !value.is_null() && value != "");
+    Ok(after.into())
+}
+
+/// Returns an exposure for each encryption rule that a scope no longer gives to new subjects, or no longer as a whole.
+pub fn by_narrower_rules(scope: &Subject, change: &ConfigChange) -> Vec<Hazard> {
+    if change.keeps_encryption() {
+        return Vec::new();
+    }
+    let place = name_of(scope);
+    let idle_rules = change.new_idle_rules();
+    let because = idle_rules.first().map(|(_, obstacle)| format!(", because {obstacle}")).unwrap_or_default();
+    let describe = |lost: String| {
+        let message = format!(
+            "The configuration of {place} no longer applies {lost}{because}, so producers can write plain text with later subjects; \
+             to keep it, set the rules and tags again as a whole."
+        );
+        Hazard::of_name(HazardKind::RuleEnds, format!("{lost} in {place}"), message)
+    };
+    losses_in(&change.for_new_subjects()).map(describe).collect()
+}
+
+fn losses_in(change: &EncryptionChange) -> impl Iterator<Item = String> {
+    let rules = change.ended_rules.iter().map(|name| format!("the ENCRYPT rule {name}"));
+    rules.chain(change.lost_selections.iter().map(|part| format!("the encryption of {part}")))
+}
+
+/// Returns the exposures of an alias that leads the producers of `subject` to another subject than before.
+async fn by_alias<R: Registry>(
+    registry: &R,
+    subject: &Subject,
+    before: &ScopeConfig,
+    after: &ScopeConfig,
+) -> Result<Vec<Hazard>, R::Error> {
+    let target_in = |config: &ScopeConfig| config.alias_target(&subject.to_string()).unwrap_or_else(|| subject.clone());
+    let (old_target, new_target) = (target_in(before), target_in(after));
+    if subject.is_context() || old_target == new_target {
+        return Ok(Vec::new());
+    }
+
+    let old = Served::read(registry, subject, &old_target, before).await?;
+    if !old.rules.has_encryption() {
+        return Ok(Vec::new());
+    }
+    let new = Served::read(registry, subject, &new_target, after).await?;
+    let lead = format!("{subject} then leads to {new_target}");
+    if let (Some(old), Some(new)) = (&old.latest, &new.latest) {
+        return Ok(LatestChange::between(registry, (&old_target, old), (&new_target, new), &lead).await?.exposures);
+    }
+
+    if EncryptionChange::keeps_everything(&old.rules, &new.rules) {
+        return Ok(Vec::new());
+    }
+    let describe = |lost: String| {
+        let message = format!(
+            "{lead}, which lacks {lost}, so its producers can write plain text; first register a version with the rule and \
+             its tags there."
+        );
+        Hazard::of_name(HazardKind::RuleEnds, format!("{lost} in {subject}"), message)
+    };
+    Ok(losses_in(&EncryptionChange::between(&old.rules, &new.rules)).map(describe).collect())
+}
+
+/// What producers get from a subject.
+struct Served {
+    latest: Option<RuledVersion>,
+    /// The rules of the latest version, or else those that a first version would inherit.
+    rules: Rules,
+}
+
+impl Served {
+    /// Reads what the producers of `subject`, which has `config`, get from `target`.
+    async fn read<R: Registry>(
+        registry: &R,
+        subject: &Subject,
+        target: &Subject,
+        config: &ScopeConfig,
+    ) -> Result<Self, R::Error> {
+        // While a subject is an alias, the API may answer for it with its target's version.
+        let latest = RuledVersion::latest(registry, target).await?;
+        let is_own =
+            |found: &RuledVersion| found.text.subject.as_deref().is_none_or(|name| Subject::parse(name) == *target);
+        if let Some(latest) = latest.filter(is_own) {
+            return Ok(Self { rules: latest.rules.clone(), latest: Some(latest) });
+        }
+
+        let of_target = if target == subject { None } else { visible(registry, view::config_in_force(target)).await? };
+        let rules = of_target.as_ref().unwrap_or(config).parse_rules();
+        let rules = rules.map_err(|why| registry.unusable(&why.to_string()))?;
+        Ok(Self { latest: None, rules: rules.inherited_after(None) })
+    }
+}
+
+fn name_of(scope: &Subject) -> String {
+    if scope.is_context() { qualified(scope.context()) } else { scope.to_string() }
+}

@@ -1,0 +1,208 @@
+//! Tells each step of a push what the other files and subjects show about its sensitive fields: the rules of its
+//! imports, the subjects that its file has left, and the importers that the push leaves out.
+
+use super::{Action, Plan, Push, Step};
+use crate::project::graph::{SchemaNode, read_tree};
+use crate::project::search::FileSearch;
+use crate::project::subjects::record_of;
+use crate::review::history::subject_state::StoredVersion;
+use crate::review::{SubjectState, has_unselected_tag_in, may_have_tags, registered, rules_of};
+use registrar_client::{Failure, Silent, calls};
+use registrar_explain::exposure::{ForeignRules, Role};
+use registrar_explain::hazards::{Contract, Hazard, HazardKind, find_newly_encrypted_fields, have_same_fields};
+use registrar_explain::judge::Problem;
+use registrar_formats::succession::Availability;
+use registrar_model::Subject;
+use serde_json::Value;
+use std::collections::{HashMap, HashSet};
+
+/// How much of its project a push has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Coverage {
+    /// All files of a `registrar.toml`.
+    WholeProject,
+    /// Some files, or files without a project.
+    Part,
+}
+
+impl Push<'_> {
+    /// Returns whether the subject of a step carries records, as far as the files of this push tell.
+    pub(super) fn role_of(&self, step: &Step, imported: &HashSet<usize>) -> Role {
+        match step.settings.role(&step.subject) {
+            // The subject of a copy belongs to another team, whose project declares its rules.
+            _ if step.settings.is_copy => Role::OnlyImported,
+            Role::Unknown if imported.contains(&step.unit) || !self.is_push_command => Role::OnlyImported,
+            role => role,
+        }
+    }
+
+    /// Adds to the steps of `plan` what the rest of the project and of the registry shows. Call it before the dry run.
+    pub async fn survey(&self, plan: &mut Plan, search: &FileSearch, coverage: Coverage) -> Result<(), Failure> {
+        if coverage == Coverage::WholeProject {
+            let leaves = plan.steps.iter_mut().filter(|step| step.neighbourhood.role == Some(Role::Unknown));
+            for step in leaves.filter(|step| !Role::is_import_path(&step.subject)) {
+                step.neighbourhood.role = Some(Role::CarriesRecords);
+            }
+        } else if search.project.exists() {
+            Box::pin(self.add_importers_left_out(&mut plan.steps, search)).await?;
+        }
+
+        self.add_rules_of_imports(&mut plan.steps)?;
+        Box::pin(self.add_left_subjects(&mut plan.steps)).await
+    }
+
+    fn add_rules_of_imports(&self, steps: &mut [Step]) -> Result<(), Failure> {
+        let mut rules_by_file = HashMap::new();
+        for step in steps.iter() {
+            let schema = &self.graph.units[step.unit].schema;
+            let rules = step.registry_rules.as_ref().filter(|rules| rules.expected.has_field_encryption());
+            // An invalid file is refused.
+            let Some((rules, Ok(parsed))) = rules.map(|rules| (rules, schema.parsed())) else { continue };
+            let foreign = ForeignRules::of_import(&step.file, &parsed, &rules.expected);
+            rules_by_file
+                .extend(foreign.map_err(|why| schema.invalid(&why))?.map(|rules| (schema.own.label.as_str(), rules)));
+        }
+
+        for step in steps.iter_mut().filter(|_| !rules_by_file.is_empty()) {
+            let imports = self.graph.units[step.unit].schema.imports.iter();
+            step.neighbourhood.imports =
+                imports.filter_map(|import| rules_by_file.get(import.schema.label.as_str())).cloned().collect();
+        }
+        Ok(())
+    }
+
+    /// Gives each new subject the encrypting subjects that have its schema, and that belong to no file of the push.
+    async fn add_left_subjects(&self, steps: &mut [Step]) -> Result<(), Failure> {
+        let may_have_left = |step: &&mut Step| {
+            let Some(rules) = &step.registry_rules else { return false };
+            let schema = &self.graph.units[step.unit].schema;
+            // A subject that was left can have had its tags in the metadata, or have encrypted whole records.
+            step.action == Action::Create
+                && step.neighbourhood.role != Some(Role::OnlyImported)
+                && (rules.expected.client_encryption().is_empty() || has_unselected_tag_in(schema, &rules.expected))
+        };
+        let mut new_subjects = steps.iter_mut().filter(may_have_left).peekable();
+        if new_subjects.peek().is_none() {
+            return Ok(());
+        }
+
+        // A caller sees only the subjects that it may read, and a refused list is no different.
+        let fileless = match self.read_encrypting_without_files().await {
+            Err(why) if registered::is_denied_or_missing(&why) => Vec::new(),
+            found => found?,
+        };
+        for step in new_subjects {
+            for latest in &fileless {
+                let left = self.if_equal(&self.graph.units[step.unit], latest).await?;
+                step.neighbourhood.left.extend(left);
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads the latest version of each subject in the project's context that encrypts, and has no file in the push.
+    async fn read_encrypting_without_files(&self) -> Result<Vec<Value>, Failure> {
+        // The names cost far less than the schemas, and mostly show that no subject is left over.
+        let names: HashSet<_> = self.subjects_without_files().await?.into_iter().collect();
+        if names.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let prefix = format!(":{}:", self.graph.context.as_str());
+        let call = calls::schemas().with("subjectPrefix", prefix).flag("latestOnly", true);
+        let mut encrypting = Vec::new();
+        for latest in self.client.list(call.read_as::<Vec<Value>>()).await? {
+            let subject = latest["subject"].as_str().unwrap_or_default();
+            if names.contains(subject) && !rules_of(&latest, subject)?.client_encryption().is_empty() {
+                encrypting.push(latest);
+            }
+        }
+        Ok(encrypting)
+    }
+
+    /// Returns the version `latest` with its subject, if it has the fields of `unit`.
+    async fn if_equal(&self, unit: &SchemaNode, latest: &Value) -> Result<Option<(Subject, StoredVersion)>, Failure> {
+        // Reading a schema with its imports takes requests, so the text must at least mention the record.
+        let record = record_of(&unit.schema).unwrap_or_default();
+        if !latest["schema"].as_str().is_some_and(|text| text.contains(record.rsplit('.').next().unwrap_or_default())) {
+            return Ok(None);
+        }
+
+        let subject = latest["subject"].as_str().unwrap_or_default();
+        let stored =
+            serde_json::from_value(latest.clone()).map_err(|error| format!("{subject} cannot be read: {error}"))?;
+        let schema = registered::linked(self.client, stored, format!("subject:{subject}")).await?;
+        // An invalid file is refused, and no record was written with an invalid version.
+        let (Ok(old), Ok(new)) = (schema.parsed(), unit.schema.parsed()) else { return Ok(None) };
+        if !have_same_fields(&old, &new).map_err(|why| schema.invalid(&why))? {
+            return Ok(None);
+        }
+        let rules = rules_of(latest, subject)?;
+        Ok(Some((Subject::parse(subject), StoredVersion { schema, rules, availability: Availability::Live })))
+    }
+
+    /// Looks for the importers of each changed file with tags among the project's other files. A field that such an
+    /// importer would start to encrypt stays plain text in its topic, since the push leaves that importer out.
+    async fn add_importers_left_out(&self, steps: &mut [Step], search: &FileSearch) -> Result<(), Failure> {
+        let has_tags = |step: &&mut Step| {
+            let rules = step.registry_rules.as_ref().filter(|_| step.adds_version());
+            rules.is_some_and(|rules| may_have_tags(&self.graph.units[step.unit].schema, &rules.expected))
+        };
+        let mut tagged = steps.iter_mut().filter(has_tags).peekable();
+        if tagged.peek().is_none() {
+            return Ok(());
+        }
+
+        let project = read_tree(search, &search.project.default_paths(), &Silent)?;
+        let pushed: HashSet<_> = self.graph.units.iter().map(|unit| unit.schema.own.identity()).collect();
+        for step in tagged {
+            let file = self.graph.units[step.unit].schema.own.identity();
+            let imports_file =
+                |unit: &&SchemaNode| unit.schema.imports.iter().any(|import| import.schema.identity() == file);
+            for importer in project.units.iter().filter(imports_file) {
+                step.neighbourhood.role =
+                    step.neighbourhood.role.map(|role| if role == Role::Unknown { Role::OnlyImported } else { role });
+                if !pushed.contains(&importer.schema.own.identity()) && importer.later_files.is_empty() {
+                    Box::pin(self.add_plain_fields_of(importer, step)).await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Refuses the fields of a step's file that a push of `importer` would start to encrypt in a subject with records.
+    async fn add_plain_fields_of(&self, importer: &SchemaNode, step: &mut Step) -> Result<(), Failure> {
+        let file = &self.graph.units[step.unit].schema.own;
+        let is_for_records = |subject: &&String| !importer.settings.is_copy && !Role::is_import_path(subject);
+        for subject in importer.subjects.iter().filter(is_for_records) {
+            let state = SubjectState::read(self.client, subject).await;
+            let Some(latest) = state.latest(self.client).await? else { continue };
+            let own = importer.settings.for_subject(subject).own_rules()?;
+            let rules = state.config.clone()?.rules()?.apply(&own, Some(&latest.rules));
+            if !rules.has_encryption() {
+                continue;
+            }
+
+            let (old, new) = (latest.schema.parsed()?, importer.schema.parsed()?);
+            // Both get the same rules, so that only new tags count.
+            let [old, new] = [&old, &new].map(|schema| Contract::new(schema, &[]).with_rules(&rules));
+            for field in find_newly_encrypted_fields(Some(old), new).map_err(|why| importer.schema.invalid(&why))? {
+                let source = field.site.reference.as_ref().and_then(|name| importer.schema.file_of(name));
+                if source.is_some_and(|source| source.identity() == file.identity())
+                    || file.links.defined.contains(&field.site.owner)
+                {
+                    let message = format!(
+                        "{} stays plain text in {subject}, which keeps importing the former version; push {} too.",
+                        field.name, importer.schema.own.label
+                    );
+                    step.neighbourhood.problems.push(Problem::from(Hazard::of_name(
+                        HazardKind::FieldExposed,
+                        field.name,
+                        message,
+                    )));
+                }
+            }
+        }
+        Ok(())
+    }
+}
