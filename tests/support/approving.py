@@ -6,6 +6,30 @@ import subprocess
 STEPS = [("check", "--git", "HEAD"), ("lint", "--git", "HEAD"), ("push", "--dry-run")]
 
 
+def approval_in(text):
+    """Returns the flags that approve all findings which a refusal has printed."""
+    return [f"--accept={change}" for change in re.findall(r'(?:--accept |change = ")([0-9a-f_]{10,})', text)]
+
+
+def approved(run, *words):
+    """Runs a command that must be refused, and then again with the approval that it offers. Returns the refusal."""
+    refused = run(*words)
+    refusal = refused.stdout + refused.stderr
+    assert refused.returncode == 3, refusal
+    again = run(*words, *approval_in(refusal))
+    assert again.returncode == 0, again.stdout + again.stderr
+    return refusal
+
+
+def insisting(run, *words):
+    """Runs a command, and approves what it refuses. Returns what the run that passes has printed."""
+    done = run(*words)
+    if done.returncode == 3:
+        done = run(*words, *approval_in(done.stdout + done.stderr))
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout + done.stderr
+
+
 def entries(done):
     return list(dict.fromkeys(re.findall(r'\{file = [^{}\n]*reason = ""\}', done.stdout)))
 

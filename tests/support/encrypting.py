@@ -59,7 +59,7 @@ def write_project(folder, topic, body, **entry):
 
 def produce(url, topic, body, value):
     """Makes the contract the latest version whatever it does, and returns the bytes that the producer then writes."""
-    Registry(url).do("POST", f"/subjects/{topic}-value/versions?force=true", body)
+    Registry(url).do("POST", f"/subjects/{topic}-value/versions?force=true&allowPlain=true", body)
     return produce_with_latest(url, topic, body.get("schemaType", "AVRO"), value)
 
 

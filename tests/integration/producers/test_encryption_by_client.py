@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from support.approving import approval_in, insisting
 from support.encrypting import ENCRYPT, FILES, STRING, produce_with_latest, record, toml
 from support.registry import Registry
 from support.schema_trees import closed, said, write
@@ -84,6 +85,12 @@ def push_and_judge(online, topic, language, rule_sets, encrypted_before):
     """Pushes the project, lets the client write a record, and returns the fields that arrive encrypted."""
     done = online("push", "--env", "live", "--output", "json")
     [step] = json.loads(done.stdout)["plan"]
+    exposed = set()
+    if step["action"] == "refused" and "ENCRYPTION_ENDS" not in done.stdout:
+        exposed = fields_in(" ".join(re.findall("leaves (.*?) as plain text", done.stdout)))
+        approval = approval_in(said(online("push", "--env", "live"), 3))
+        done = online("push", "--env", "live", "--output", "json", *approval)
+        [step] = json.loads(done.stdout)["plan"]
     message = produce_with_latest(online.url, topic, language, VALUE)
     encrypted = {name for name, value in VALUE.items() if value.encode() not in message}
     story = f"{json.dumps(rule_sets, indent=1)}\n{done.stdout}{done.stderr}"
@@ -96,8 +103,11 @@ def push_and_judge(online, topic, language, rule_sets, encrypted_before):
         return encrypted
 
     declared = set().union(*map(selected_by, rule_sets.values()))
-    called_plain = fields_in(" ".join(re.findall("leaves (.*) as plain text", said(done))))
-    assert called_plain == declared - encrypted, story
+    called_plain = fields_in(" ".join(re.findall("leaves (.*?) as plain text", said(done))))
+    # A rule that a slip keeps from running also makes its tags sensitive.
+    meant = set().union(*(selected_by({"domainRules": [rule | {"kind": "TRANSFORM"}]}) for rules in rule_sets.values() for rule in rules["domainRules"]))
+    assert declared - encrypted <= called_plain <= meant - encrypted, story
+    assert exposed <= called_plain, story
     return encrypted
 
 
@@ -112,14 +122,14 @@ def test_the_commands_name_exactly_the_fields_that_the_client_encrypts_or_leaves
         rule_sets = {place: draw_rule_set(dice, place) for place in PLACES if dice.random() < 0.5}
         for option in OPTIONS:
             if option in rule_sets:
-                said(online("config", scope, "--set", f"{option}={json.dumps(rule_sets[option])}"))
+                insisting(online, "config", scope, "--set", f"{option}={json.dumps(rule_sets[option])}")
         write(tmp_path, {"registrar.toml": project_file(topic, language, rule_sets), FILES[language]: schema(language, False)})
         encrypted = push_and_judge(online, topic, language, rule_sets, set())
 
         edited = dice.choice(PLACES)
         rule_sets[edited] = draw_rule_set(dice, edited)
         if edited in OPTIONS:
-            said(online("config", scope, "--set", f"{edited}={json.dumps(rule_sets[edited])}"))
+            insisting(online, "config", scope, "--set", f"{edited}={json.dumps(rule_sets[edited])}")
         write(tmp_path, {"registrar.toml": project_file(topic, language, rule_sets), FILES[language]: schema(language, dice.random() < 0.5)})
         push_and_judge(online, topic, language, rule_sets, encrypted)
         # Otherwise the next round's file would have left this subject, whose rules make tags sensitive.

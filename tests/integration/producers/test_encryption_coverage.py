@@ -8,6 +8,7 @@ from urllib.parse import urlencode
 import pytest
 
 from serve.http_client import Http
+from support.approving import insisting
 from support.encrypting import (
     BEGINS,
     CARD,
@@ -46,7 +47,8 @@ def test_a_rule_gets_one_warning_exactly_if_the_producer_encrypts_nothing(online
     commit(tmp_path, project(ENCRYPT | rule) | {"card.avsc": card, "note.avsc": record("Note")})
 
     for command in "lint --allow no-default", "lint --git main", "push", "push .":
-        assert said(online(*command.split())).count(IDLE) == is_plain, command
+        printed = insisting(online, *command.split())
+        assert (printed.count(IDLE) == 1 or "leaves Card.pin" in printed) == is_plain, command
 
 
 def test_a_part_of_a_project_says_nothing_about_its_rules(online, tmp_path):
@@ -142,7 +144,7 @@ def folder(scope, **config):
     (":.__GLOBAL:", ":.:", "defaultRuleSet"), (":.__GLOBAL:", ":.team:", "overrideRuleSet"),
     (":.__GLOBAL:", ":.__GLOBAL:", "defaultRuleSet"),
 ])
-def test_apply_removes_no_encrypt_rule_until_its_advice_is_followed(serve, registrar, tmp_path, ruled, applied, option):
+def test_apply_removes_no_encrypt_rule_until_that_is_approved(serve, registrar, tmp_path, ruled, applied, option):
     registry = Registry(serve().url)
     registry.do("PUT", f"/config/{ruled}", {option: RULES})
     write(tmp_path, folder(applied))
@@ -151,8 +153,7 @@ def test_apply_removes_no_encrypt_rule_until_its_advice_is_followed(serve, regis
     assert BEGINS not in refusal and registry.versions() == {}
     assert "ENCRYPT" in str(registry.get(f"/config/{applied}?defaultToGlobal=true"))
 
-    said(registrar(*shlex.split(re.search("`registrar (config .*)`", refusal)[1])))
-    printed = said(registrar("apply", "all", "--url", registry.url))
+    printed = insisting(registrar, "apply", "all", "--url", registry.url)
     assert (BEGINS in printed) == ("ENCRYPT" in str(registry.versions()))
 
 
@@ -211,7 +212,7 @@ def test_a_misshapen_rule_set_replaces_no_working_one(online):
 def test_the_web_ui_marks_the_fields_that_a_rule_selects(online, body):
     registry = Registry(online.url)
     for rule, expected in (ENCRYPT, ["pin"]), (ENCRYPT | {"disabled": True}, []):
-        registry.do("POST", "/subjects/cards/versions", body | {"ruleSet": {"domainRules": [rule]}})
+        registry.do("POST", "/subjects/cards/versions?allowPlain=true", body | {"ruleSet": {"domainRules": [rule]}})
         page = registry.page("subject?subject=cards")
         rows = page.split('<a class="name"')[1:]
         assert [re.search("<bdi>(.*?)</bdi>", row)[1] for row in rows if "encryption rule" in row] == expected

@@ -6,6 +6,7 @@ import shlex
 import pytest
 
 from serve.stub import Response, forward
+from support.approving import approved, insisting
 from support.encrypting import BEGINS, ENCRYPT, KEK, TAGGED, produce_with_latest, record, toml
 from support.registry import Registry
 from support.schema_trees import said, write
@@ -18,6 +19,7 @@ BOTH = ENCRYPT | {"tags": ["HEALTH", "PII"]}
 DISABLED = ENCRYPT | {"disabled": True}
 PAYLOAD = ENCRYPT | {"name": "whole", "type": "ENCRYPT_PAYLOAD", "tags": []}
 ENTRY = {"files": "guest.avsc", "topic": "guests"}
+EXPOSED = "leaves Guest.passport as plain text"
 PLAIN = "leaves Guest.passport in guest.avsc as plain text"
 
 
@@ -31,7 +33,7 @@ def write_files(folder, schema=GUEST, **settings):
 
 
 def configure(online, option, *domain_rules, scope=":.:", **more):
-    return said(online("config", scope, "--set", f"{option}={json.dumps({'domainRules': domain_rules, **more})}"))
+    return insisting(online, "config", scope, "--set", f"{option}={json.dumps({'domainRules': domain_rules, **more})}")
 
 
 def encrypted(online):
@@ -52,6 +54,8 @@ def test_a_narrower_list_that_drops_a_rule_gets_a_warning_until_its_advice_is_fo
         write_files(tmp_path, **NARROWER_LISTS[place](rules(*own)))
         return [said(online(*command.split(), "--env", "live")) for command in ("lint --allow no-default", "push guest.avsc", "push")]
 
+    write_files(tmp_path, **NARROWER_LISTS[place](rules(CEL)))
+    assert re.search(f"The rule protect .*{EXPOSED}.*repeat it there", approved(online, "push", "--env", "live"))
     for printed in reports(CEL):
         assert re.search(f"warning: the rule protect .*{PLAIN}.*repeat it there.*`disabled = true`", printed)
     assert encrypted(online) == set()
@@ -182,6 +186,8 @@ def test_narrower_metadata_that_drops_a_tag_gets_a_warning_until_its_advice_is_f
         write_files(tmp_path, UNTAGGED_GUEST, **rules(BOTH), **NARROWER_TAGS[place](own))
         return [said(online(*command.split(), "--env", "live")) for command in ("lint --allow no-default", "push")]
 
+    write_files(tmp_path, UNTAGGED_GUEST, **rules(BOTH), **NARROWER_TAGS[place](tags("INTERNAL")))
+    assert EXPOSED in approved(online, "push", "--env", "live")
     for printed in reports(tags("INTERNAL")):
         assert re.search(f"warning: {LOST_TAG} .* replaces the tags of that path.*repeat it there.*empty list", printed)
     assert encrypted(online) == {"allergy"}
@@ -198,7 +204,7 @@ def test_an_entry_that_drops_both_the_tag_and_the_rule_gets_warnings_until_both_
     def push(own):
         general = ENTRY | tags("PII") | rules(ENCRYPT)
         write_files(tmp_path, UNTAGGED_GUEST, subjects=[general], environments={"live": {"subjects": [ENTRY | own]}})
-        return said(online("push", "--env", "live"))
+        return insisting(online, "push", "--env", "live") + said(online("push", "--env", "live"))
 
     assert re.search(f"warning: {LOST_TAG} .* comes first", push({}))
     assert re.search(f"warning: the rule protect .*{PLAIN}", push(tags("PII")))
@@ -213,7 +219,7 @@ def test_a_tag_that_is_lost_between_project_and_registry_gets_a_warning_until_it
         of_registry, of_project = (tags("PII"), winning) if option == "defaultMetadata" else (winning, tags("PII"))
         said(online("config", ":.:", "--set", f"{option}={json.dumps(of_registry['metadata'])}"))
         write_files(tmp_path, UNTAGGED_GUEST, **rules(BOTH), **of_project)
-        return said(online("push"))
+        return insisting(online, "push") + said(online("push"))
 
     assert re.search(f"warning: (?=.*{option}){LOST_TAG}", push(tags("INTERNAL")))
     assert encrypted(online) == {"allergy"}
@@ -262,7 +268,8 @@ def test_a_configuration_that_defeats_the_rule_of_a_project_is_reported_by_confi
 
     write_files(tmp_path, **rules(ENCRYPT))
     for command in "lint guest.avsc --subject guests-value --allow no-default", "push":
-        assert re.search(f"warning: .*{PLAIN}, because .*{cause}", said(online(*command.split())))
+        assert re.search(f"{EXPOSED}, because .*{cause}", approved(online, *command.split()))
+    assert re.search(f"warning: .*{PLAIN}, because .*{cause}", said(online("push")))
     assert "passport" not in encrypted(online)
 
 
@@ -270,7 +277,7 @@ def test_a_rule_of_the_context_that_misses_a_subject_is_reported_until_its_advic
     said(online("config", "guests-value", "--level", "full"))
     configure(online, "defaultRuleSet", ENCRYPT)
     write_files(tmp_path)
-    assert re.search(f"warning: .*defaultRuleSet of :.: {PLAIN}.*defaultRuleSet={{}}", said(online("push", "--dry-run")))
+    assert re.search(f"defaultRuleSet of :.: {EXPOSED}.*defaultRuleSet={{}}", said(online("push", "--dry-run"), 3))
 
     said(online("config", "guests-value", "--set", "defaultRuleSet={}"))
     printed = said(online("push", "--dry-run"))
@@ -290,12 +297,12 @@ def write_folder(folder, config):
     {"encodingRules": [ENCRYPT]},
     {"domainRules": [DISABLED | {"name": "former"}, ENCRYPT]},
 ])
-def test_apply_refuses_and_config_reports_each_way_to_stop_a_rule_in_clients(online, tmp_path, rule_set):
+def test_apply_and_config_refuse_each_way_to_stop_a_rule_in_clients(online, tmp_path, rule_set):
     configure(online, "overrideRuleSet", ENCRYPT, scope="guests-value")
     write_folder(tmp_path, {"overrideRuleSet": rule_set})
-    assert "would remove the ENCRYPT rule protect of overrideRuleSet, because" in said(online("apply", "all"), 3)
+    assert "no longer applies the ENCRYPT rule protect, because" in said(online("apply", "all"), 3)
 
-    printed = said(online("config", "guests-value", "--set", f"overrideRuleSet={json.dumps(rule_set)}"))
+    printed = approved(online, "config", "guests-value", "--set", f"overrideRuleSet={json.dumps(rule_set)}")
     assert "no longer applies the ENCRYPT rule protect" in printed and BEGINS not in printed
 
 
@@ -304,8 +311,8 @@ def test_apply_and_config_warn_of_narrowed_tags_and_of_the_subjects_that_keep_th
     Registry(online.url).register("guests-value", GUEST)
     write_folder(tmp_path, {"defaultRuleSet": {"domainRules": [ENCRYPT]}})
 
-    for printed in said(online("apply", "all", "--dry-run")), configure(online, "defaultRuleSet", ENCRYPT, scope="guests-value"):
-        assert "no longer encrypts the tag HEALTH" in printed and "stays in guests-value" in printed
+    for printed in insisting(online, "apply", "all", "--dry-run"), configure(online, "defaultRuleSet", ENCRYPT, scope="guests-value"):
+        assert "no longer applies the encryption of the tag HEALTH" in printed and "stays in guests-value" in printed
 
 
 def test_apply_reports_a_rule_of_a_version_that_the_configuration_overrides(online, tmp_path):
@@ -315,7 +322,7 @@ def test_apply_reports_a_rule_of_a_version_that_the_configuration_overrides(onli
         Registry(online.url).do("DELETE", f"/subjects/guests-value{query}")
 
     configure(online, "overrideRuleSet", DISABLED)
-    assert "warning: the rule protect of the new version leaves Guest.passport in all/guests-value/v1.avsc as plain text" in said(online("apply", "all"))
+    assert f"The rule protect of the new version {EXPOSED}" in approved(online, "apply", "all")
     assert encrypted(online) == set()
 
 
@@ -336,6 +343,7 @@ def test_a_verbose_push_names_every_newly_encrypted_field(online, tmp_path, outp
 
 def test_a_missing_kek_means_plain_text_if_failures_are_ignored(online, tmp_path):
     write_files(tmp_path, **rules(ENCRYPT | {"params": {"encrypt.kek.name": "absent"}, "onFailure": "NONE"}))
+    assert f"{EXPOSED}, because its KEK absent does not exist" in approved(online, "push")
     assert "so producers will write plain text" in said(online("push"))
     assert encrypted(online) == set()
 
@@ -391,6 +399,8 @@ IMPORTER = {"files": "guest.proto", "topic": "guests"}
 def test_an_imported_protobuf_file_needs_a_rule_of_its_own_only_if_it_has_a_topic(online, tmp_path, entry, warns):
     subjects = [{"files": "common/*.proto"} | entry, IMPORTER | {"files": "**/*.proto"} | rules(ENCRYPT)]
     write(tmp_path, IMPORTING | {"registrar.toml": f"subjects = {toml(subjects)}\n"})
+    if warns:
+        assert "leaves Card.pin as plain text" in approved(online, "push")
     for command in "lint", "push":
         assert ("leaves Card.pin in common/card.proto as plain text" in said(online(command))) == warns
 

@@ -9,6 +9,7 @@ import re
 
 import pytest
 
+from support.approving import approved, insisting
 from support.browsing import Browser
 from support.encrypting import ENCRYPT, KEK, RULES, SECRET, STRING, TAGGED, json_object, produce_with_latest, record, toml
 from support.registry import Registry
@@ -140,10 +141,15 @@ def objections(done):
 def test_push_objects_exactly_if_the_topic_carries_plain_text(online, tmp_path, kind, is_right, seed):
     project = Project(online, tmp_path, random.Random(f"{kind.__name__} {seed}"))
     first = kind(project, is_right)
-
-    assert project.is_plain() == (not is_right and not project.is_refused)
     # The next push, of unchanged files, says it again.
-    for done in (first, online("push")):
+    second = online("push")
+
+    # Only a tag under another key may be meant as a label, so that it is no reason to refuse.
+    assert first.returncode == (0 if is_right else 3) or kind is miswritten_tag, first
+    if first.returncode == 3 and not project.is_refused:
+        approved(online, "push")
+    assert project.is_plain() == (not is_right and not project.is_refused)
+    for done in (first, second):
         lines = objections(done)
         if is_right:
             assert done.returncode == 0 and not any("warning" in line for line in lines), done
@@ -154,7 +160,7 @@ def test_push_objects_exactly_if_the_topic_carries_plain_text(online, tmp_path, 
 @pytest.mark.parametrize("advice", [{"domainRules": [ENCRYPT | {"disabled": True}]}, {"domainRules": []}])
 def test_the_rule_of_a_former_subject_can_be_dropped_on_purpose(online, tmp_path, advice):
     project = Project(online, tmp_path, random.Random(1))
-    assert "warning: the rule protect of the former subject orders-value" in renamed_topic(project, False).stderr
+    assert "The rule protect of the former subject orders-value" in said(renamed_topic(project, False), 3)
     text = said(project.push({}, {"files": "order.avsc", "topic": "purchases", "rules": advice}))
     assert "drops it on purpose" in text and "warning" not in text
 
@@ -167,23 +173,25 @@ def test_an_import_that_is_pushed_alone_needs_no_rule(online, tmp_path, seed):
 
 
 def test_a_topic_that_is_pushed_alone_misses_the_rule_of_another(online, tmp_path):
-    said(rule_on_other_topic(Project(online, tmp_path, random.Random(1)), False))
+    said(rule_on_other_topic(Project(online, tmp_path, random.Random(1)), False), 3)
+    approved(online, "push", "order.avsc")
     assert "in order.avsc as plain text" in said(online("push", "order.avsc"))
 
 
-def test_another_environment_s_rule_makes_no_tag_sensitive(online, tmp_path):
+def test_another_environment_s_rule_makes_its_tag_sensitive_unless_that_is_opted_out(online, tmp_path):
     project = Project(online, tmp_path, random.Random(1))
-    environments = {"live": {"rules": RULES}, "test": {"context": "test"}}
-    said(project.push({"order.avsc": project.order()}, {"files": "order.avsc", "topic": "orders"}, environments=environments))
+    environments = {"live": {"rules": RULES}, "test": {"context": "test"}, "dev": {"context": "dev", "rules": {"domainRules": []}}}
+    said(project.push({"order.avsc": project.order()}, {"files": "order.avsc", "topic": "orders"}, environments=environments), 3)
     said(online("push", "--env", "live"))
-    assert "plain text" not in said(online("push", "--env", "test"))
+    assert "of the environment live" in said(online("push", "--env", "test"), 3)
+    assert "warning" not in said(online("push", "--env", "dev"))
 
 
 def test_an_environment_s_context_misses_the_rule_of_the_default_context(online, tmp_path):
     project = Project(online, tmp_path, random.Random(1))
     said(online("config", "--set", f"defaultRuleSet={json.dumps(RULES)}"))
     said(project.push({"order.avsc": project.order()}, {"files": "order.avsc", "topic": "orders"}, environments={"live": {"context": "live"}}))
-    assert "the rule protect of the default context's orders-value leaves" in said(online("push", "--env", "live"))
+    assert "The rule protect of the default context's orders-value leaves" in said(online("push", "--env", "live"), 3)
 
 
 def test_a_field_is_announced_as_encrypted_only_for_the_branches_that_tag_it(online, tmp_path):
@@ -209,13 +217,18 @@ def test_a_rule_of_the_project_with_a_misspelt_type_gets_a_warning(online, tmp_p
 def save_settings(url, scope, **values):
     browser = Browser(url)
     _, action, fields = next(form for form in browser.send("GET", f"/ui/settings?scope={scope}").forms if "defaultRuleSet" in form[2])
-    return browser.send("POST", action, fields | values).html
+    page = browser.send("POST", action, fields | values)
+    # A page that asks for a confirmation repeats the form.
+    for approval in re.findall(r'name="accept" value="([0-9a-f_]+)"', page.html):
+        _, action, fields = next(form for form in page.forms if "defaultRuleSet" in form[2])
+        browser.send("POST", action, fields | {"accept": approval})
+    return page.html
 
 
 @pytest.mark.parametrize(("rule", "warning"), [
     (ENCRYPT | {"name": "renamed"}, None), (ENCRYPT | {"name": "renamed", "tags": ["PII", "MORE"]}, None),
     (ENCRYPT | {"name": "other", "tags": ["OTHER"]}, "no longer applies the ENCRYPT rule protect"),
-    (ENCRYPT | {"tags": ["OTHER"]}, "no longer encrypts the tag PII")])
+    (ENCRYPT | {"tags": ["OTHER"]}, "no longer applies the encryption of the tag PII")])
 def test_config_the_settings_form_and_apply_judge_a_new_rule_set_alike(online, tmp_path, rule, warning):
     registry, rule_set = Registry(online.url), json.dumps({"domainRules": [rule]})
     registry.register("s", record("A"))
@@ -224,7 +237,7 @@ def test_config_the_settings_form_and_apply_judge_a_new_rule_set_alike(online, t
         registry.do("PUT", "/config/s", {"defaultRuleSet": RULES})
 
     restored()
-    by_command = said(online("config", "s", "--set", f"defaultRuleSet={rule_set}"))
+    by_command = insisting(online, "config", "s", "--set", f"defaultRuleSet={rule_set}")
     said(online("export", "--folder", "folder"))
     restored()
     by_form = save_settings(online.url, "s", defaultRuleSet=rule_set)
@@ -233,18 +246,18 @@ def test_config_the_settings_form_and_apply_judge_a_new_rule_set_alike(online, t
         assert warning in text if warning else "no longer" not in text
 
     restored()
-    assert online("apply", "folder").returncode == (3 if rule["name"] == "other" else 0)
+    assert online("apply", "folder").returncode == (3 if warning else 0)
 
 
 @pytest.mark.parametrize("is_target_encrypted", [True, False])
-def test_an_alias_to_a_subject_without_the_rule_gets_a_warning(online, is_target_encrypted):
+def test_an_alias_to_a_subject_without_the_rule_needs_an_approval(online, is_target_encrypted):
     registry, schema = Registry(online.url), record("A", email=("string", TAGGED))
     for subject in ("by-command", "by-form"):
         registry.register(subject, schema, ruleSet=RULES)
     registry.register("target", schema, **({"ruleSet": RULES} if is_target_encrypted else {}))
 
-    for text in (said(online("config", "by-command", "--set", "alias=target")), save_settings(online.url, "by-form", alias="target")):
-        assert ("without the ENCRYPT rule protect" in text) != is_target_encrypted
+    for text in (insisting(online, "config", "by-command", "--set", "alias=target"), save_settings(online.url, "by-form", alias="target")):
+        assert ("leads to target and does not encrypt A.email" in text) != is_target_encrypted
 
 
 @pytest.mark.parametrize("tag", ["PII", "OTHER"])
@@ -255,5 +268,5 @@ def test_an_alias_may_lead_to_a_rule_with_another_name_and_key(online, tag):
     rule = ENCRYPT | {"name": "ours", "tags": [tag], "params": KEK | {"encrypt.kek.name": "team"}}
     registry.register("target", schema, ruleSet={"domainRules": [rule]})
 
-    for text in (said(online("config", "by-command", "--set", "alias=target")), save_settings(online.url, "by-form", alias="target")):
-        assert ("now leads to a subject without" in text) == (tag == "OTHER")
+    for text in (insisting(online, "config", "by-command", "--set", "alias=target"), save_settings(online.url, "by-form", alias="target")):
+        assert ("leads to target and does not encrypt A.email" in text) == (tag == "OTHER")

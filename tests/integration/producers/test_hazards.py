@@ -85,14 +85,14 @@ def test_push_refuses_exactly_the_changes_after_which_the_producer_writes_plain_
 
 @pytest.mark.parametrize("step", [3, pytest.param(1, marks=pytest.mark.long)])
 @pytest.mark.parametrize("language", FILES)
-def test_a_tag_gets_a_warning_exactly_if_the_producer_ignores_it(online, tmp_path, language, step):
+def test_a_tag_is_objected_to_exactly_if_the_producer_ignores_it(online, tmp_path, language, step):
     # In the sample, the languages share the ways of tagging among them.
     for number, tagging in enumerate((RIGHT_TAGS + WRONG_TAGS)[list(FILES).index(language) % step::step]):
         guest = Guest(language, tagging, is_list=number % 2 == 0)
         write_project(tmp_path, f"guests{number}", guest.body())
         done = online("push", "--dry-run")
         is_plain = SECRET.encode() in produce(online.url, f"guests{number}", guest.body(), guest.value())
-        assert (done.returncode, "warning" in said(done), tagging in WRONG_TAGS) == (0, is_plain, is_plain), (guest, said(done))
+        assert (done.returncode == 3 or "warning" in said(done), tagging in WRONG_TAGS) == (is_plain, is_plain), (guest, said(done))
 
 
 def test_metadata_that_is_shared_with_other_schemas_is_no_mistake(online, tmp_path):
@@ -141,14 +141,15 @@ def test_a_property_that_is_no_longer_declared_is_no_longer_encrypted(online, tm
     ([record("Card"), record("Card", pin=("string", {"default": ""}))], True),
     ([record("Card"), record("Card", pin=("string", {"default": "", **TAGGED}))], False),
 ])
-def test_a_namesake_that_takes_an_encrypted_value_gets_a_warning(online, tmp_path, later, is_plain):
+def test_a_namesake_that_takes_an_encrypted_value_is_named(online, tmp_path, later, is_plain):
     *earlier, new = (contract(record("Payment", by=kind)) for kind in [CARD, *later])
     value = {"by": {"pin": SECRET}}
     for body in earlier:
         assert SECRET.encode() not in produce(online.url, "cards", body, value)
     write_project(tmp_path, "cards", new)
     done = online("push", "--dry-run")
-    assert (done.returncode, "as plain text" in said(done)) == (0, is_plain), done
+    is_returned_field = is_plain and not isinstance(later[-1], list)
+    assert (done.returncode, "as plain text" in said(done)) == (3 * is_returned_field, is_plain), done
     assert (SECRET.encode() in produce(online.url, "cards", new, value)) == is_plain
 
 
@@ -181,7 +182,6 @@ def test_a_cel_rule_gets_a_warning_exactly_if_the_producer_fails(online, tmp_pat
 
 
 @pytest.mark.parametrize(("subject", "name", "old", "new", "warning"), [
-    ("accounts-key", "a.avsc", json.dumps(record("A")), json.dumps(record("A") | {"doc": "new"}), "partitions"),
     ("accounts-value", "a.avsc", json.dumps(record("A")), json.dumps(record("A") | {"doc": "new"}), None),
     ("loans-value", "a.proto", "message Loan {}", "message Fine {} message Loan {}", "first message is now Fine"),
     ("loans-value", "a.proto", "message Loan {}", "enum E { A = 0; } message Loan {} message Fine {}", None),

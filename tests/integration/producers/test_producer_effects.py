@@ -6,6 +6,7 @@ import re
 import pytest
 
 from serve.http_client import Http
+from support.approving import approved, insisting
 from support.registry import Registry
 from support.schema_trees import record, said, write
 
@@ -77,7 +78,7 @@ def test_a_configuration_warns_exactly_if_a_rule_stops_encrypting(online, scope)
 
     def warnings(change):
         said(online("config", scope, *setting(hide)))
-        return said(online("config", scope, *change)).count("no longer applies the ENCRYPT rule hide,")
+        return insisting(online, "config", scope, *change).count("no longer applies the ENCRYPT rule hide,")
 
     [hide] = RULES["domainRules"]
     cel = {"name": "filled", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "true"}
@@ -89,22 +90,22 @@ def test_a_configuration_warns_exactly_if_a_rule_stops_encrypting(online, scope)
 
 
 @pytest.mark.parametrize(("command", "page"), [("delete s", "delete"), ("state s --set disabled", "state")])
-def test_removing_a_version_warns_exactly_if_the_next_latest_encrypts_less(online, command, page):
+def test_removing_a_version_needs_an_approval_exactly_if_the_next_latest_encrypts_less(online, command, page):
     registry = Registry(online.url)
     for more, tagged in enumerate([["phone"], ["phone", "email"], ["phone", "email"], ["phone", "email"]]):
         registry.register("s", person(*tagged, more=more), ruleSet=RULES)
 
     for version, warns in (3, False), (4, False), (2, True):
-        for text in registry.page(f"{page}?subject=s&version={version}"), said(online(*command.split(), "--version", version)):
+        for text in registry.page(f"{page}?subject=s&version={version}"), (approved if warns else insisting)(online, *command.split(), "--version", version):
             assert ("Version 1 is then the latest and does not encrypt Person.email," in text) == ("plain text" in text) == warns
     assert "No version is left that encrypts Person.phone" in said(online("delete", "s"))
 
 
-def test_undeleting_a_version_that_encrypts_less_warns(online):
+def test_undeleting_a_version_that_encrypts_less_needs_an_approval(online):
     for schema in person("email"), person():
-        Registry(online.url).register("s", schema, ruleSet=RULES)
+        Registry(online.url).do("POST", "/subjects/s/versions?allowPlain=true", {"schema": json.dumps(schema), "ruleSet": RULES})
     said(online("delete", "s@2"))
-    assert "does not encrypt Person.email" in said(online("undelete", "s@2"))
+    assert "does not encrypt Person.email" in approved(online, "undelete", "s@2")
 
 
 def test_undeleting_a_subject_warns_if_a_producer_has_registered_without_the_rule(online):

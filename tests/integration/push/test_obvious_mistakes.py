@@ -60,11 +60,11 @@ def test_a_stricter_level_names_the_subjects_that_already_violate_it(online, tmp
 
 @pytest.mark.parametrize("old, new, is_weaker", [("FULL", "BACKWARD", True), ("BACKWARD", "FORWARD", True),
                                                  ("FULL_TRANSITIVE", "FULL", True), ("BACKWARD", "FULL", False)])
-def test_push_warns_when_it_weakens_a_level(online, tmp_path, old, new, is_weaker):
+def test_push_refuses_to_weaken_a_level(online, tmp_path, old, new, is_weaker):
     write(tmp_path, {"a.avsc": record("A"), "registrar.toml": f'level = "{old}"'})
     said(online("push"))
     write(tmp_path, {"registrar.toml": f'level = "{new}"'})
-    assert (f"weakens the level of A from {old} to {new}" in said(online("push", "--quiet"))) == is_weaker
+    assert (f"weakens the level of A from {old} to {new}" in said(online("push", "--quiet"), 3 * is_weaker)) == is_weaker
 
 
 def test_a_break_of_a_shared_type_is_explained_before_its_importers(registrar, tmp_path):

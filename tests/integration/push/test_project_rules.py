@@ -75,9 +75,9 @@ def test_a_moved_file_and_its_rule_are_annotated(online, tmp_path):
     commit(tmp_path, FILES | project(['{files = "shop/order.avsc", topic = "orders"}']))
     (tmp_path / "shop").rename(tmp_path / "store")
     for command in (["push", "--dry-run"], ["lint", "--git", "main"], ["check", "--git", "main"]):
-        report = said(online(*command, "--format", "github"))
+        report = said(online(*command, "--format", "github"), 0 if "push" in command else 3)
         assert "::warning file=registrar.toml,line=2,title=UNUSED_RULE::" in report
-    assert re.findall("::warning file=(.*),title=SUBJECT_LOST::.*orders-value", report) == ["store/order.avsc"]
+    assert re.findall("::error file=(.*?),.*SUBJECT_LOST.*orders-value", report) == ["store/order.avsc"]
 
     write(tmp_path, project(['{files = "store/order.avsc", topic = "orders"}']))
     assert "warning" not in said(online("check", "--git", "main"))

@@ -85,13 +85,14 @@ def test_a_type_with_two_files_stays_inside_its_importers(online, registry):
     assert "changes: 0, unchanged: 3," in said(online("push"))
 
 
-@pytest.mark.parametrize("setting, is_warned", [("", True), ("inline = true\n", False)])
-def test_the_end_of_a_reference_is_said_unless_it_is_asked_for(online, registry, tmp_path, setting, is_warned):
+@pytest.mark.parametrize("setting, is_kept", [("", True), ("inline = true\n", False)])
+def test_a_reference_is_kept_unless_its_end_is_asked_for(online, registry, tmp_path, setting, is_kept):
     register_money(registry, Current=2, Behind=1)
     said(online("pull", "Current", "Behind"))
     write(tmp_path, {"registrar.toml": setting})
     add_note(tmp_path / "Current.avsc")
-    assert ("Current loses its reference to Money" in said(online("push", "Current.avsc"))) == is_warned
+    said(online("push", "Current.avsc"))
+    assert bool(latest(registry, "Current").get("references")) == is_kept
 
 
 def test_the_newest_imported_version_is_written_and_the_others_are_named(online, registry, tmp_path):
@@ -136,7 +137,7 @@ def test_a_warning_about_many_subjects_takes_one_line(online, registry, tmp_path
         registry.do("PUT", f"/config/{name}", {"compatibility": "NONE"})
     write(tmp_path, {"registrar.toml": "# ours\n"})
 
-    for command, count in (["pull", "*"], 2), (["push"], 1):
+    for command, count in (["pull", "*"], 1), (["push"], 1):
         brief, verbose = online(*command).stderr.splitlines(), online(*command, "--verbose").stderr.splitlines()
         assert len(brief) == len(verbose) == count
         assert all("9 " in line and "and 4 more; --verbose lists all" in line for line in brief)
@@ -169,16 +170,16 @@ def test_an_importer_stays_if_the_versions_of_a_copy_differ_only_in_metadata(onl
 
 
 @pytest.mark.parametrize("flags", [["--dry-run"], []])
-def test_a_copy_that_would_replace_the_owners_latest_version_is_named(online, registry, tmp_path, flags):
+def test_a_copy_that_would_replace_the_owners_latest_version_is_refused(online, registry, tmp_path, flags):
     register_proto(registry, ":.staging:audit.proto", AUDIT % "")
     register_proto(registry, ":.staging:pay", PAYMENT % "Pay", references=[reference("audit.proto", "audit.proto", 1)])
     register_proto(registry, ":.prod:audit.proto", AUDIT % "string reason = 2;")
     said(online("pull", ":.staging:pa*"))
     with (tmp_path / "registrar.toml").open("a") as project:
         project.write('\n[environments.prod]\ncontext = "prod"\n\n[environments.empty]\ncontext = "empty"\n')
-    warning = "gets a new version from audit.proto, which is a copy of another team's file"
+    warning = "audit.proto is a copy of another team's file, and equals no version of"
 
-    assert f":.prod:audit.proto {warning}" in said(online("push", "--env", "prod", *flags))
+    assert f"{warning} :.prod:audit.proto" in said(online("push", "--env", "prod", *flags), 3)
     assert warning not in said(online("push", "--env", "empty", *flags))
     assert warning not in said(online("push", *flags))
 
@@ -193,9 +194,9 @@ def pulled_copy(online, registry, tmp_path):
 
 
 def test_a_refused_copy_is_called_a_copy(online, pulled_copy):
-    assert "another team owns" not in said(online("push"))
+    assert "is a copy" not in said(online("push"))
     pulled_copy.write_text(pulled_copy.read_text().replace("string", "int64"))
-    assert "another team owns audit.proto, of which this project has only a copy" in said(online("push"), 3)
+    assert "audit.proto is a copy of another team's file" in said(online("push"), 3)
 
 
 def test_a_copy_that_is_behind_gets_a_next_step(online, registry, pulled_copy):

@@ -14,6 +14,7 @@ from confluent_kafka.schema_registry.json_schema import JSONSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 from serve.stub import Response, forward
+from support.approving import insisting
 from support.schema_trees import MONEY, ORDER, SHOP, closed, protoc, record, said, write
 
 ROOTS = ("proto", "avro", "json")
@@ -124,7 +125,7 @@ def test_the_dry_run_does_not_hold_a_schema_to_the_level_that_the_push_replaces(
     write(tmp_path, {"s/a.avsc": record("A", a="int")})
     said(online("push", "s"))
     write(tmp_path, {"s/a.avsc": record("A", a="string"), "registrar.toml": 'level = "NONE"'})
-    assert "wrote A: level NONE, version 2" in said(online("push", "s"))
+    assert "wrote A: level NONE, version 2" in insisting(online, "push", "s")
 
 
 @pytest.mark.parametrize("words", [("push", "s"), ("register", "other", "s/a.avsc")])

@@ -222,7 +222,8 @@ def test_real_files_come_back(online, tmp_path, shared):
 def test_a_subject_is_promoted_with_its_metadata_and_imports(online, serve, tmp_path):
     write(tmp_path, {**SHOP, TOML: 'roots = ["avro"]\nmetadata.properties.owner = "shop"'})
     said(online("push"))
-    assert "are not pulled" in said(online("pull", "shop.Bu*", "--to", "pulled"))
+    write(tmp_path, {TOML: 'roots = ["avro"]'})
+    assert "are not in registrar.toml" in said(online("pull", "shop.Bu*", "--to", "pulled"))
     said(online("export", "--folder", "out", "--only", "shop.Bu*"))
     other = ("--url", serve().url)
     assert "changes: 1," in said(online("apply", "out", "--only", "*Address", *other))

@@ -11,7 +11,7 @@ from serve.http_client import Http
 from support.schema_trees import commit, git, protoc, said, write
 
 BY_FILE = '[[subjects]]\nfiles = "*"\nsubject = "{stem}"'
-# Avro's files define the same types many times, and some are invalid on purpose.
+# Avro's files define the same types many times, and some are invalid on purpose. The four under `include` are copies.
 AVRO = """include = ["{real}/avro/idl/putOnClassPath"]
 exclude = ["AnnotationOnTypeReference.avdl", "duplicateNameErrorParsing.avdl"]
 [[subjects]]
@@ -38,7 +38,7 @@ def pushed(online, *words):
 
 
 @pytest.mark.parametrize("name, config, files", [
-    ("opentelemetry", "", 11), ("googleapis", "", 85), ("datagen", BY_FILE, 38), ("schemastore", "", 58), ("avro", AVRO, 62),
+    ("opentelemetry", "", 11), ("googleapis", "", 85), ("datagen", BY_FILE, 38), ("schemastore", "", 58), ("avro", AVRO, 58),
 ], ids=lambda value: value if isinstance(value, str) and value.isalpha() else "")
 def test_a_collection_is_pushed_by_one_command(online, shared, tmp_path, name, config, files):
     write(tmp_path, {"registrar.toml": config.replace("{real}", str(shared / "real"))})

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from support.approving import approval_in
 from support.registry import Registry
 from support.schema_trees import commit, record, said, write
 
@@ -53,7 +54,8 @@ def test_the_settings_of_a_project_spare_its_copies(keys, tmp_path):
     assert "changes: 0," in said(keys["admin"].run("push"))
     assert keys["admin"].get("/config/orders-value")["compatibilityLevel"] == "FULL"
     write(tmp_path, {"vendor/shared/money.proto": MONEY + "message Rate {} message Tax {}"})
-    assert "developer=shared/money.proto" in said(keys["orders"].run("push"), 5)
+    approval = approval_in(said(keys["orders"].run("push"), 3))
+    assert "developer=shared/money.proto" in said(keys["orders"].run("push", *approval), 5)
 
 
 def test_a_reader_is_warned_of_a_file_that_only_a_producer_has_registered(keys, tmp_path):
