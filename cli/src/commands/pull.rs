@@ -23,7 +23,7 @@ pub(crate) struct Pull {
     /// The folder to write to
     #[arg(long, value_name = "DIR", default_value = ".")]
     to: PathBuf,
-    /// Overwrite schema files whose content differs
+    /// Overwrite the files of the named subjects if their content differs
     #[arg(long)]
     replace: bool,
     /// Let Avro files refer to the files of their shared types, so that one edit reaches all importers

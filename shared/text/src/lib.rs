@@ -25,7 +25,7 @@ pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1}
 #[cfg(unix)]
 pub use permissions::{explain_denial, how_to_protect};
 pub use pointer::{escape_pointer_step, unescape_pointer_step};
-pub use replace::{FilePermissions, replace_file};
+pub use replace::{FileBatch, FilePermissions, WriteError, create_file, is_temporary_file, replace_file};
 pub use rewrite::{LineEdit, rewritten};
 pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;

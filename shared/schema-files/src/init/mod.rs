@@ -139,7 +139,13 @@ fn finish_project_file(
         }
         .rules_and_lines();
         let text = text + &comment_on_changes(&changes) + &candidate_rules;
-        return Ok(ProjectFile { text, next_steps, schema_count: project_nodes.len(), replaces: draft.replaces });
+        return Ok(ProjectFile {
+            text,
+            next_steps,
+            schema_count: project_nodes.len(),
+            replaces: draft.replaces,
+            pulled: draft.pulled,
+        });
     }
 }
 

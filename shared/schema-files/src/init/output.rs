@@ -1,10 +1,10 @@
 //! `ProjectFile`: the `registrar.toml` that `init` proposes. Writing it replaces those that `pull` has created.
 
 use crate::files::tree::{real_path, relative};
+use crate::project::config::PulledRules;
 use registrar_client::{Failure, Reporter};
-use registrar_text::{FilePermissions, replace_file};
-use std::fs::{self, File};
-use std::io::Write;
+use registrar_text::{FilePermissions, MAX_BYTES, create_file, replace_file};
+use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The `registrar.toml` that `init` proposes, before it is written to the disk.
@@ -17,6 +17,8 @@ pub struct ProjectFile {
     pub next_steps: Vec<String>,
     /// The `registrar.toml` files that `pull` has written, and whose whole content the new file takes over.
     pub(super) replaces: Vec<PathBuf>,
+    /// The rules of those files.
+    pub(super) pulled: PulledRules,
 }
 
 impl ProjectFile {
@@ -26,11 +28,13 @@ impl ProjectFile {
         let real = real_path(path)?;
         let written = if self.replaces.contains(&real) {
             replace_file(path, self.text.as_bytes(), FilePermissions::Kept)
+        } else if self.was_interrupted(path) {
+            Ok(())
         } else if path.exists() {
             let advice = "edit it, or see what a new one would have with `registrar init --dry-run`";
             return Err(format!("{} exists already, and stays as it is; {advice}", path.display()).into());
         } else {
-            File::create_new(path).and_then(|mut file| file.write_all(self.text.as_bytes()))
+            create_file(path, self.text.as_bytes(), FilePermissions::Kept)
         };
         written.map_err(|error| format!("cannot write {}: {error}", path.display()))?;
         for inner in self.replaces.iter().filter(|file| **file != real) {
@@ -40,5 +44,11 @@ impl ProjectFile {
             reporter.note(&format!("the rules of {name} have moved to {}", path.display()));
         }
         Ok(())
+    }
+
+    /// Returns whether an earlier `init` has taken over the rules of `pull`, and has ended before it removed their files.
+    fn was_interrupted(&self, path: &Path) -> bool {
+        !self.replaces.is_empty()
+            && registrar_text::read(path, MAX_BYTES).is_ok_and(|text| self.pulled.are_all_in(&text))
     }
 }

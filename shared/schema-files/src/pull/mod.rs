@@ -6,6 +6,7 @@
 mod avro_references;
 mod contracts;
 mod destination;
+mod differing_imports;
 mod existing_files;
 mod fetching;
 mod levels;
@@ -396,6 +397,7 @@ impl<'a> Pull<'a> {
         }
 
         self.record_sources(&requested);
+        self.asked = requested;
         Ok(())
     }
 

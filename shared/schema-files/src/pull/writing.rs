@@ -5,49 +5,41 @@ use super::existing_files::is_schema_file;
 use super::{Pull, PulledFile, names};
 use crate::files::input::Syntax;
 use crate::files::tree::{real_path, relative};
-use crate::review::GroupedWarnings;
 use registrar_client::Failure;
-use registrar_text::{FilePermissions, replace_file};
+use registrar_text::{FileBatch, WriteError};
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+/// Returns a path as a message shows it, without a leading `./`.
+pub(super) fn shown(path: &Path) -> std::path::Display<'_> {
+    path.strip_prefix(".").unwrap_or(path).display()
+}
 
 fn error_at(path: &Path, why: &dyn std::fmt::Display) -> Failure {
     Failure::from(format!("{}: {why}", path.display()))
 }
 
 impl Pull<'_> {
-    /// Writes the files that are not kept. It warns of each changed file whose subject the user has not selected, since
-    /// it may have had edits that were not pushed, and of each new file whose name is not that of a schema.
-    fn write_files(&self, folder: &Path) -> Result<(), Failure> {
-        let warnings = GroupedWarnings::default();
-        let mut written = Ok(());
+    /// Writes the files that are not kept, and the text of `registrar.toml` if there are new `rules`. It warns of each
+    /// new file whose name is not that of a schema.
+    fn write_files(&self, folder: &Path, rules: Option<&(PathBuf, String)>) -> Result<(), WriteError> {
+        let mut batch = FileBatch::begin(folder)?;
+        let mut odd_files = Vec::new();
+        // The rules come first. Without them, a repeated pull would take a new file for that of another subject.
+        if let Some((path, text)) = rules {
+            batch.add(path, text.as_bytes())?;
+        }
         for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
             let target = folder.join(path);
-            written = self.write_file(&target, pulled, &warnings).map_err(|error| error_at(&target, &error));
-            if written.is_err() {
-                break;
+            batch.add(&target, pulled.text.as_bytes())?;
+            if !target.exists() && Syntax::of(&target).is_none() {
+                odd_files.push(format!("{} ({})", shown(&target), pulled.source));
             }
         }
-        warnings.print(self.reporter);
-        written
-    }
+        batch.commit()?;
 
-    fn write_file(&self, target: &Path, pulled: &PulledFile, warnings: &GroupedWarnings) -> std::io::Result<()> {
-        let is_new = !target.exists();
-        let is_selected = pulled.subjects.iter().any(|subject| self.selection.contains(subject));
-        let changes_import = !is_selected && !is_new && fs::read(target)? != pulled.text.as_bytes();
-        if let Some(parent) = target.parent() {
-            fs::create_dir_all(parent)?;
-        }
-        fs::write(target, &pulled.text)?;
-
-        let name = format!("{} ({})", target.strip_prefix(".").unwrap_or(target).display(), pulled.source);
-        if changes_import {
-            let alone = format!("overwrote {name}, which a pulled schema imports");
-            warnings.add(&name, alone, "files", "were overwritten, because pulled schemas import them");
-        }
-        if is_new && Syntax::of(target).is_none() {
-            // Each is named, because such a file may be run by another program.
+        // Each is named, because such a file may be run by another program.
+        for name in odd_files {
             self.reporter.warn(&format!(
                 "created {name}, although that is no name of a schema file; a pulled schema imports it, so check that no other program reads it"
             ));
@@ -79,13 +71,14 @@ impl Pull<'_> {
             return Err(error_at(&target, &why));
         }
         if !replaces {
-            return Err(error_at(&target, &"it exists with different content; --replace overwrites schema files"));
+            let why = "it exists with different content; --replace overwrites the files of the subjects that you name";
+            return Err(error_at(&target, &why));
         }
         Ok(())
     }
 
     /// Writes the pulled files into `folder`, adds rules to `registrar.toml` where needed, and returns the files. An
-    /// existing schema file with different content is overwritten only with `replaces`.
+    /// existing schema file with different content is overwritten only with `replaces`, and only if it is selected.
     pub async fn write(
         mut self,
         folder: &Path,
@@ -98,19 +91,22 @@ impl Pull<'_> {
         if self.is_tree {
             self.read_checks(&destination).await;
         }
+
+        // Every target is checked first, so that a refusal leaves the folder as it was.
+        for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
+            self.check_target(folder, path, pulled, replaces)?;
+        }
+        let differing_imports = self.keep_differing_imports(folder)?;
+
         let files: Vec<_> = self.files.values().collect();
         // Without rules, two files with one record would have one subject, and could not even be checked.
         // A shared type would get a second subject, and an encrypted field would be promoted as plain text.
         let has_shared_types = self.keeps_references && files.iter().any(|file| !file.imported_sources.is_empty());
         let needs_rules = self.is_tree || self.repeats_a_record() || has_shared_types || self.has_encryption();
         let rules = destination.plan_rules(&files, &self.contracts, needs_rules)?;
+        self.write_files(folder, rules.as_ref()).map_err(|error| error.to_string())?;
 
-        // Every target is checked first, so that a refusal leaves the folder as it was.
-        for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
-            self.check_target(folder, path, pulled, replaces)?;
-        }
-        self.write_files(folder)?;
-
+        self.warn_of_differing_imports(folder, &differing_imports);
         names::warn_of_case_collisions(&files, self.reporter);
         destination.warn_of_lost_subjects(&files, self.reporter);
         if self.is_tree {
@@ -121,9 +117,9 @@ impl Pull<'_> {
         self.warn_of_other_levels(&destination);
 
         if let Some((path, text)) = rules {
-            replace_file(&path, text.as_bytes(), FilePermissions::Kept).map_err(|error| error_at(&path, &error))?;
             self.add_own_text(relative(&path, &real_path(folder)?), "rules", &text);
         }
+        self.files.retain(|path, _| !differing_imports.contains(path));
         Ok(self.files.into_values().filter(|file| !file.source.is_empty()).collect())
     }
 }

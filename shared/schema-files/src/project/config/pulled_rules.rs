@@ -114,7 +114,12 @@ impl PulledRules {
     /// Parses a `registrar.toml` that is exactly as `pull` writes it. Returns `None` for any other text, because
     /// rewriting an edited file would lose the edits.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let file: RulesFile = toml::from_str(text).ok()?;
+        let rules = Self::of(toml::from_str(text).ok()?);
+        let is_anchored = rules.exclude.iter().chain(rules.subjects.keys()).all(|pattern| pattern.starts_with("//"));
+        (is_anchored && rules.to_text() == text).then_some(rules)
+    }
+
+    fn of(file: RulesFile) -> Self {
         let mut rules =
             Self { context: file.context.map(|context| context.0), exclude: file.exclude, ..Self::default() };
         for rule in file.subjects {
@@ -131,9 +136,18 @@ impl PulledRules {
             let checks = PulledChecks { level, policy };
             rules.subjects.insert(rule.files, PulledRule { subjects, is_copy: rule.copy, checks, contracts });
         }
+        rules
+    }
 
-        let is_anchored = rules.exclude.iter().chain(rules.subjects.keys()).all(|pattern| pattern.starts_with("//"));
-        (is_anchored && rules.to_text() == text).then_some(rules)
+    /// Returns whether the text of a `registrar.toml`, which may have other settings too, has all of these rules.
+    pub(crate) fn are_all_in(&self, text: &str) -> bool {
+        let Ok(mut table) = text.parse::<toml::Table>() else { return false };
+        if let Some(toml::Value::Array(rules)) = table.get_mut("subjects") {
+            rules.retain(|rule| rule.clone().try_into::<Rule>().is_ok());
+        }
+        let Ok(other) = table.try_into().map(Self::of) else { return false };
+        self.exclude.is_subset(&other.exclude)
+            && self.subjects.iter().all(|(files, rule)| other.subjects.get(files) == Some(rule))
     }
 
     /// Returns the subject that a rule means by `written`, with its context.
