@@ -78,10 +78,11 @@ def test_a_second_export_replaces_only_its_own_files(source):
     source.register("old", A)
     run("export", source, "--folder", "f")
     source.purge("/subjects/old")
+    source.register("new", A)
     write({"old/README.md": "mine"})
     run("export", source, "--folder", "f", status=1)
     run("export", source, "--folder", "f", "--replace")
-    assert files("f") == {"old/README.md": b"mine"}
+    assert files("f/old") == {"README.md": b"mine"}
 
 
 def test_an_edited_text_does_not_get_the_old_id_unasked(source, target):

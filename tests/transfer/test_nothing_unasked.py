@@ -76,17 +76,35 @@ def test_an_id_table_that_would_lose_something_stops_the_import(from_glue, targe
     assert (TABLE.read_text(), target.versions()) == (edited, before)
 
 
-def test_a_replacing_export_names_what_it_touches_outside_the_selection(source):
+def test_a_replacing_export_touches_nothing_outside_the_selection(source):
     source.register("base", record("R"))
     source.register("orders", **referrer("R", "base"))
     source.register("other", '"int"')
+    source.configure("base", compatibility="NONE")
     run("export", source, "--folder", "f")
     assert "f/" not in run("export", source, "--folder", "f", "--replace").notes
 
-    for path in "f/other/v2.avsc", "f/base/v1.avsc", "f/orders/v1.avsc":
+    for path in "f/other/v2.avsc", "f/base/v1.avsc", "f/orders/v1.avsc", "f/orders/v2.avsc":
         Path(path).write_text('"long"')
+    outside = {path: path.read_text() for path in Path("f").glob("*/*") if path.parent.name != "orders"}
     notes = run("export", source, "--folder", "f", "--replace", "--only", "orders").notes
-    assert "f/other/v1.avsc, f/other/v2.avsc" in notes and "changed outside --only: f/base/v1.avsc" in notes and "f/orders" not in notes
+    assert {path: path.read_text() for path in outside} == outside and "null" in Path("f/orders/v1.avsc").read_text()
+    assert "does not have them: f/orders/v2.avsc\n" in notes and "other content: f/base/v1.avsc\n" in notes
+
+    source.register("base", record("R", "a"))
+    source.register("orders", **referrer("R", "base", 2))
+    assert "add: --only base" in run("export", source, "--folder", "f", "--replace", "--only", "orders", status=1).notes
+    assert {path: path.read_text() for path in outside} == outside and not Path("f/orders/v2.avsc").exists()
+    run("export", source, "--folder", "f", "--replace", "--only", "orders", "--only", "base")
+
+
+def test_a_repeated_export_of_a_selection_adds_the_versions_that_it_refers_to(source, target):
+    for version, fields in enumerate(("", "a"), 1):
+        source.register("base", record("R", *fields))
+        source.register("orders", **referrer("R", "base", version))
+        run("export", source, "--folder", "f", "--replace", "--only", "orders")
+    run("import", target, "--from-folder", "f")
+    assert target.versions() == source.versions()
 
 
 @pytest.mark.parametrize("own_subject", ["orders", "own"])

@@ -26,7 +26,7 @@ pub(crate) struct Export {
     /// Write a file for each version, for git and `registrar apply`
     #[arg(long, value_name = "DIR", group = "form")]
     folder: Option<PathBuf>,
-    /// Replace the files of an earlier export in the folder
+    /// Replace the files of an earlier export in the folder; with --only, just those of the matching subjects
     #[arg(long, requires = "folder")]
     replace: bool,
     /// Also read a subject or context that has settings and no version; only a registrar lists these

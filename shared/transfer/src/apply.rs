@@ -2,6 +2,8 @@
 //! the ids. It deletes no version.
 
 mod configuration;
+mod content_rules;
+mod faults;
 
 pub use configuration::ConfigurationRefusal;
 
@@ -17,7 +19,7 @@ use registrar_client::calls::{self, Setting};
 use registrar_client::view::ConfigChange;
 use registrar_client::{Call, Failure, RegistryClient, plain, without_quoted_schema};
 use registrar_formats::NamedText;
-use registrar_model::Subject;
+use registrar_model::{Subject, SubjectGlob};
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,9 +30,12 @@ pub struct SchemaFolder(Inventory);
 
 impl SchemaFolder {
     /// Reads a folder that has a subfolder for each subject, with files such as `v1.avsc`. If `only` has patterns, it
-    /// keeps only the matching subjects and what they refer to.
+    /// reads only the matching subjects and what they refer to.
     pub fn read(path: &Path, read_schema: ReadSchema, only: &[String]) -> Result<Self, Failure> {
-        let mut inventory = folder::read(path, FolderIds::Unused(read_schema))?;
+        let ids = FolderIds::Unused(read_schema);
+        let globs: Vec<_> = only.iter().cloned().map(SubjectGlob).collect();
+        let mut inventory =
+            if only.is_empty() { folder::read(path, ids)? } else { folder::read_selection(path, ids, &globs)? };
         crate::import::selection::limit(&mut inventory, only)?;
         Ok(Self(inventory))
     }
@@ -40,24 +45,6 @@ impl SchemaFolder {
 /// subject is no alias. A registration under an alias would go to another subject.
 fn is_applied(folder: &Inventory, key: &VersionKey) -> bool {
     folder.versions.get(key).is_some_and(StoredVersion::is_usable) && !folder.is_alias(&key.subject)
-}
-
-fn faults(folder: &Inventory) -> Vec<Finding> {
-    let mut faults = soundness::check(folder);
-    faults.retain(|fault| fault.kind != FindingKind::Id);
-    for (key, version) in folder.versions.iter().filter(|(key, _)| is_applied(folder, key)) {
-        faults.extend(soundness::canonical_text(folder, key).err());
-        for target in
-            version.content.targets(key).filter(|one| folder.versions.contains_key(one) && !is_applied(folder, one))
-        {
-            let message = format!(
-                "version {} refers to {target}, which is disabled, soft-deleted or hidden by an alias",
-                key.number
-            );
-            faults.push(Finding::new(FindingKind::Reference, &key.subject, message));
-        }
-    }
-    faults
 }
 
 /// A subject in which `apply` will register new versions.
@@ -145,7 +132,7 @@ impl<'a> FolderApply<'a> {
 
     /// Compares the folder with the registry, and returns a line for each change and each refusal. It writes nothing.
     pub async fn plan(&self) -> Result<Vec<Finding>, Failure> {
-        let faults = faults(self.folder);
+        let faults = faults::of_folder(self.folder);
         if !faults.is_empty() {
             return Ok(faults);
         }
@@ -156,6 +143,8 @@ impl<'a> FolderApply<'a> {
         let versions =
             workers.in_waves("comparing", self.missing(), async |key| self.plan_version(key, &changing).await).await?;
         let mut plan: Vec<_> = configs.into_iter().chain(versions).flatten().collect();
+        self.apply_content_rules(&mut plan).await?;
+        plan.extend(faults::of_modes(self.api, &plan).await?);
         plan.sort_by(|left, right| left.subject.cmp(&right.subject));
         Ok(plan)
     }
@@ -285,6 +274,10 @@ impl<'a> FolderApply<'a> {
             && (self.look_up(key, body).await?.is_some() || self.find_in_history(key, body).await?)
         {
             return Ok(None);
+        }
+
+        if let Some(why) = faults::reserved_field(self.folder, key) {
+            return plan_line(FindingKind::Refused, &format!(": {why}"));
         }
 
         let body = match body {

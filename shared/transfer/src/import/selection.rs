@@ -23,8 +23,7 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
         }
     }
 
-    let aliased_subjects: Vec<_> = chosen_subjects.iter().flat_map(|subject| alias_targets(source, subject)).collect();
-    chosen_subjects.extend(aliased_subjects.into_iter().filter(|subject| !subject.is_context()));
+    add_alias_targets(source, &mut chosen_subjects);
     count_inherited(source, &chosen_subjects);
 
     let mut version_keys = needed_versions(source, &chosen_subjects);
@@ -41,6 +40,20 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     source.first_id = None;
     source.is_part = true;
     Ok(version_keys.into_iter().map(|key| key.subject).filter(|subject| !chosen_subjects.contains(subject)).collect())
+}
+
+fn add_alias_targets(source: &Inventory, chosen: &mut BTreeSet<Subject>) {
+    let targets: Vec<_> = chosen.iter().flat_map(|subject| alias_targets(source, subject)).collect();
+    chosen.extend(targets.into_iter().filter(|subject| !subject.is_context()));
+}
+
+/// Returns the subjects of which [`select`] keeps something, as far as `source` shows them.
+pub(crate) fn needed_subjects(source: &Inventory, only: &[SubjectGlob]) -> BTreeSet<Subject> {
+    let mut subjects = matching_subjects(source, only);
+    add_alias_targets(source, &mut subjects);
+    let referred = needed_versions(source, &subjects);
+    subjects.extend(referred.into_iter().map(|key| key.subject));
+    subjects
 }
 
 /// Drops all settings from `source` except those of `subjects`, and the records of the contexts that those subjects or

@@ -1,55 +1,25 @@
 //! Reads the JSON body of a configuration update (rest-api.md §3.9, §4.5).
 
-use crate::endpoints::common::{metadata, rule_set};
-use crate::protocol::read::{Members, boolean, string};
 use crate::protocol::request_error::RequestError;
-use registrar_api as api;
+use registrar_bodies::config::{self, ConfigError};
 use registrar_formats::json_text::Value;
-use registrar_model::{ConfigUpdate, Level, Policy, Update};
+use registrar_model::ConfigUpdate;
 use registrar_registry::RegistryError;
 
-/// Reads the body of a configuration update. An unknown compatibility level is refused. An unknown
-/// `compatibilityPolicy` clears that setting, as in Confluent's server.
+/// Reads the body of a configuration update, and gives a fault the error code that it has in Confluent's server.
 pub(crate) fn read(value: Value<'_>) -> Result<ConfigUpdate, RequestError> {
-    let members = Members::like::<api::ConfigUpdateRequest<'_>>(value)?;
-    let level = members.update("compatibility", string)?;
-    let policy = members.update("compatibilityPolicy", string)?;
-    let update = ConfigUpdate {
-        alias: members.update("alias", string)?,
-        alias_for_deks: members.update("aliasForDeks", string)?,
-        normalize: members.update("normalize", boolean)?,
-        validate_fields: members.update("validateFields", boolean)?,
-        validate_new_schemas: members.update("validateNewSchemas", boolean)?,
-        validate_rules: members.update("validateRules", boolean)?,
-        level: Update::Keep,
-        policy: parsed(&policy, |name| Policy::parse(name).map_or(Update::Clear, Update::Set)),
-        compatibility_group: members.update("compatibilityGroup", string)?,
-        default_metadata: members.update("defaultMetadata", metadata::read)?,
-        override_metadata: members.update("overrideMetadata", metadata::read)?,
-        default_rule_set: members.update("defaultRuleSet", rule_set::read)?,
-        override_rule_set: members.update("overrideRuleSet", rule_set::read)?,
-    };
-    if let Update::Set(name) = &level
-        && Level::parse(name).is_none()
-    {
-        return Err(RegistryError::InvalidLevel.into());
-    }
-    Ok(ConfigUpdate { level: parsed(&level, |name| Level::parse(name).map_or(Update::Clear, Update::Set)), ..update })
-}
-
-fn parsed<T>(update: &Update<String>, parse: impl Fn(&str) -> Update<T>) -> Update<T> {
-    match update {
-        Update::Keep => Update::Keep,
-        Update::Clear => Update::Clear,
-        Update::Set(name) => parse(name),
-    }
+    config::read(value).map_err(|error| match error {
+        ConfigError::Body(error) => error.into(),
+        ConfigError::UnknownLevel => RegistryError::InvalidLevel.into(),
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::protocol::read::{Body, parse};
-    use registrar_model::{Config, Metadata, RuleSet};
+    use registrar_api as api;
+    use registrar_model::{Config, Level, Metadata, Policy, RuleSet, Update};
 
     fn update(body: &str) -> Result<ConfigUpdate, RequestError> {
         match parse(body.as_bytes()).unwrap() {

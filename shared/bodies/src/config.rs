@@ -1,0 +1,59 @@
+//! Reads the JSON body of a configuration update (rest-api.md §3.9, §4.5).
+
+use crate::read::{BodyError, Members, boolean, string};
+use crate::{metadata, rule_set};
+use registrar_api as api;
+use registrar_formats::json_text::Value;
+use registrar_model::{ConfigUpdate, Level, Policy, Update};
+
+/// Why the body of a configuration update is refused.
+#[derive(Debug)]
+pub enum ConfigError {
+    /// A member has the wrong type.
+    Body(BodyError),
+    /// The compatibility level does not exist.
+    UnknownLevel,
+}
+
+impl From<BodyError> for ConfigError {
+    fn from(error: BodyError) -> Self {
+        Self::Body(error)
+    }
+}
+
+/// Reads the body of a configuration update. An unknown compatibility level is refused. An unknown
+/// `compatibilityPolicy` clears that setting, as in Confluent's server.
+pub fn read(value: Value<'_>) -> Result<ConfigUpdate, ConfigError> {
+    let members = Members::like::<api::ConfigUpdateRequest<'_>>(value)?;
+    let level = members.update("compatibility", string)?;
+    let policy = members.update("compatibilityPolicy", string)?;
+    let update = ConfigUpdate {
+        alias: members.update("alias", string)?,
+        alias_for_deks: members.update("aliasForDeks", string)?,
+        normalize: members.update("normalize", boolean)?,
+        validate_fields: members.update("validateFields", boolean)?,
+        validate_new_schemas: members.update("validateNewSchemas", boolean)?,
+        validate_rules: members.update("validateRules", boolean)?,
+        level: Update::Keep,
+        policy: parsed(&policy, |name| Policy::parse(name).map_or(Update::Clear, Update::Set)),
+        compatibility_group: members.update("compatibilityGroup", string)?,
+        default_metadata: members.update("defaultMetadata", metadata::read)?,
+        override_metadata: members.update("overrideMetadata", metadata::read)?,
+        default_rule_set: members.update("defaultRuleSet", rule_set::read)?,
+        override_rule_set: members.update("overrideRuleSet", rule_set::read)?,
+    };
+    if let Update::Set(name) = &level
+        && Level::parse(name).is_none()
+    {
+        return Err(ConfigError::UnknownLevel);
+    }
+    Ok(ConfigUpdate { level: parsed(&level, |name| Level::parse(name).map_or(Update::Clear, Update::Set)), ..update })
+}
+
+fn parsed<T>(update: &Update<String>, parse: impl Fn(&str) -> Update<T>) -> Update<T> {
+    match update {
+        Update::Keep => Update::Keep,
+        Update::Clear => Update::Clear,
+        Update::Set(name) => parse(name),
+    }
+}
