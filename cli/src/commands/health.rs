@@ -1,10 +1,11 @@
-//! `registrar health`: checks that the registry responds and accepts the credentials.
+//! `registrar health`: checks that the registry responds, accepts the credentials, and has room for writes.
 
 use crate::client::ServerFlags;
+use crate::doctor_checks::write_problem;
 use crate::failure::Failure;
 use crate::help::online;
 use clap::Args;
-use registrar_client::{Transport, calls};
+use registrar_client::{ErrorKind, Transport, calls};
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -17,7 +18,11 @@ pub(crate) struct Health {
 impl Health {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         // Every registry has this call, and it needs the storage and the credentials.
-        self.server.open().await?.call(calls::subjects().with("limit", 1)).await?;
+        let client = self.server.open().await?;
+        client.call(calls::subjects().with("limit", 1)).await?;
+        if let Some(problem) = write_problem(&client.respond(&calls::ready()).await?) {
+            return Err(ErrorKind::Unavailable.because(problem));
+        }
         self.server.output.show(&json!({"healthy": true}), "healthy")
     }
 }

@@ -11,6 +11,7 @@ use serde_json::Value;
 
 const CERTIFICATE: &str =
     "TLS: the certificate is for another name, has expired, or is from a private CA, which --ca-file must name";
+pub(super) const FULL_DISK: &str = "the server's disk: free some space on it, and writes resume without a restart";
 pub(super) const FRONT_DECODES: &str = "the gateway: it decodes %2F or rewrites paths; let a proxy pass them unchanged (nginx: proxy_pass without a path), \
      and on AWS use a REST API, a function URL or a load balancer, not an HTTP API or a plain `sam local`";
 pub(super) const NO_REGISTRY: &str =

@@ -21,6 +21,8 @@ mod scratch;
 mod web_ui;
 mod writing;
 
+pub(crate) use reading::write_problem;
+
 pub(crate) use burst::Burst;
 pub(crate) use idle::Idle;
 pub(crate) use report::{CheckOutcome, DoctorReport};

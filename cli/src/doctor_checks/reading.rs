@@ -1,13 +1,15 @@
 //! The checks of `registrar doctor` that only read.
 
-use super::causes::FRONT_DECODES;
+use super::causes::{FRONT_DECODES, FULL_DISK};
 use super::probe::{DoctorClient, Permissions, millis};
 use super::report::{CheckOutcome, DoctorReport, Problem};
-use http::Uri;
+use bytes::Bytes;
+use http::{Response, Uri};
 use registrar_access::Action;
-use registrar_api::{ErrorCode, Explanation};
+use registrar_api::{ErrorCode, Explanation, Health};
 use registrar_client::{Call, ErrorKind, RegistryClient, Symptom, calls};
 use registrar_net::Proxies;
+use registrar_text::printable_line;
 use std::time::{Duration, Instant};
 
 /// The actions about which `doctor` asks the registry to find out what the caller may do, each with its words for the
@@ -53,7 +55,7 @@ pub(super) async fn check(probe: &DoctorClient<'_>, addresses: &[RegistryClient]
         let is_denied_by_registry = problem.error().is_denied() && problem.body.is_some();
         return report.add(if is_denied_by_registry { "credentials" } else { "registry" }, Err(problem));
     }
-    report.note("registry", CheckOutcome::Passed("it reads its storage".to_owned()));
+    report.add("registry", storage(probe).await);
 
     for address in addresses {
         report.add("address", check_single_address(&DoctorClient::new(address)).await);
@@ -63,6 +65,19 @@ pub(super) async fn check(probe: &DoctorClient<'_>, addresses: &[RegistryClient]
     report.add("paths", paths(probe).await);
     report.add("read latency", latency(probe, first_latency).await);
     true
+}
+
+/// Returns why a registrar takes no writes, if its response to `/ready` says so. Other products lack that route.
+pub(crate) fn write_problem(ready: &Response<Bytes>) -> Option<String> {
+    let health: Health<'_> = serde_json::from_slice(ready.body()).ok()?;
+    Some(format!("the registry answers reads, but writes fail: {}", printable_line(&health.problem?)))
+}
+
+async fn storage(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
+    match write_problem(&probe.respond(&calls::ready()).await?) {
+        Some(problem) => Err(Problem::new(ErrorKind::Unavailable.because(problem), FULL_DISK)),
+        None => Ok(CheckOutcome::Passed("it reads its storage".to_owned())),
+    }
 }
 
 /// Checks one of the registry's several URLs by itself. A client skips a failing URL, so no other check would notice.

@@ -15,8 +15,12 @@ pub struct Empty {}
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Health<'a> {
-    /// `UP`, or `degraded` from `/ready` if the table is down but the server still has cached responses to send.
+    /// `UP`, or `degraded` from `/ready` if the server answers only reads: its disk is full, or the table is down but the
+    /// server still has cached responses to send.
     pub status: Text<'a>,
+    /// Why writes fail, if the disk of the data folder is full.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub problem: Option<Text<'a>>,
 }
 
 /// The response that names the Kafka cluster and the registry cluster of the server.

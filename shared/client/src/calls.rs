@@ -369,6 +369,11 @@ pub fn explain(action: &str) -> Call<Explanation<'static>> {
     Call::new(Method::GET, format!("/x/explain?action={}", encoded(action)), None)
 }
 
+/// Asks whether the server can answer reads, and why it takes no writes. Only in registrar.
+pub fn ready() -> Call<registrar_api::Health<'static>> {
+    Call::new(Method::GET, "/ready", None)
+}
+
 /// Reads the OpenAPI document of the REST API. Only in registrar.
 pub fn openapi() -> Call<Value> {
     Call::new(Method::GET, "/openapi.json", None)

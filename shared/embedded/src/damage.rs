@@ -1,12 +1,14 @@
 //! Checks a data folder for signs that it has lost acknowledged writes, and refuses to open it if so, since their
 //! schema ids would be assigned again. The check runs before `SQLite` may write, which would remove the evidence.
 
+use crate::backup::is_unfinished_backup;
 use crate::data_dir::DataDir;
 use crate::stamp::Stamp;
 use crate::{Marker, OpenError, disk, log, readers};
 use std::io::ErrorKind;
 
 const UNFINISHED: &str = "a restore into this folder has not ended; run the same `registrar restore` again";
+const UNFINISHED_BACKUP: &str = "a backup into this folder has not ended; run the same `registrar backup` again";
 const NO_DATABASE: &str = "has been used, but its items.db is missing or empty; restore a backup with `registrar restore BACKUP --data NEW \
     --first-id ID`, or serve a new folder with a REGISTRAR_ID_RANGE above all ids that were ever assigned";
 const FOREIGN_LOG: &str = "its items.db and items.db-wal are from different moments, so it may lack acknowledged writes. That happens \
@@ -37,7 +39,13 @@ impl DataDir {
     }
 
     pub(crate) fn check_finished(&self) -> Result<(), OpenError> {
-        if Marker::Restoring.is_in(self.path()) { Err(OpenError::unusable(self.path(), UNFINISHED)) } else { Ok(()) }
+        if Marker::Restoring.is_in(self.path()) {
+            return Err(OpenError::unusable(self.path(), UNFINISHED));
+        }
+        if is_unfinished_backup(self.path()) {
+            return Err(OpenError::unusable(self.path(), UNFINISHED_BACKUP));
+        }
+        Ok(())
     }
 
     pub(crate) fn find_lost_writes(&self) -> Result<Option<LostWrites>, OpenError> {

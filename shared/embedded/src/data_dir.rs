@@ -9,19 +9,21 @@
 //!
 //! Each [`Marker`] is one more file.
 
+use crate::backup::is_unfinished_backup;
 use std::fs::{self, File, TryLockError};
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::error::OpenError;
 use crate::last_commit::{self, LastCommit};
-use crate::{Marker, private};
+use crate::{Marker, disk, private, readers};
+use registrar_text::{FilePermissions, replace_file};
 
 pub(crate) const LOCK: &str = "lock";
 pub(crate) const FORMAT: &str = "format";
-const NEW_FORMAT: &str = "format.new";
 pub(crate) const DATABASE: &str = "items.db";
-const LOG: &str = "items.db-wal";
+pub(crate) const LOG: &str = "items.db-wal";
 const FIRST_DATABASE: &str = "registrar.db";
 
 /// The first word in a data folder's file `format`. The number of the format follows, as in `registrar-data 2`.
@@ -35,6 +37,8 @@ pub const FORMAT_NUMBER: u32 = 2;
 pub(crate) struct DataDir {
     dir: PathBuf,
     read_only: bool,
+    /// Whether the disk had no room for the files of a log, so that the database is read without creating them.
+    lacks_room: AtomicBool,
     /// The open lock file, which a read-only folder may lack. Closing it releases the lock, as does a killed process.
     lock: Option<File>,
 }
@@ -56,7 +60,9 @@ pub fn is_data_folder(folder: &Path) -> bool {
 /// Whether opening the folder would start a new registry. A folder that this process cannot look into counts as used.
 pub fn is_unused(folder: &Path) -> bool {
     let lacks = |name| fs::metadata(folder.join(name)).is_err_and(|e| e.kind() != io::ErrorKind::PermissionDenied);
-    [FORMAT, DATABASE, LOG, FIRST_DATABASE].into_iter().all(lacks) && !Marker::Restoring.is_in(folder)
+    [FORMAT, DATABASE, LOG, FIRST_DATABASE].into_iter().all(lacks)
+        && !Marker::Restoring.is_in(folder)
+        && !is_unfinished_backup(folder)
 }
 
 /// Whether a folder holds a registry's data. The test is strict, because it is for folders that the user has not named:
@@ -81,7 +87,7 @@ impl DataDir {
         match private::file().read(true).create(true).truncate(false).open(&path) {
             Ok(file) => {
                 locked(&dir, file.try_lock())?;
-                Ok(Self { dir, read_only: false, lock: Some(file) })
+                Ok(Self { dir, read_only: false, lacks_room: false.into(), lock: Some(file) })
             }
             Err(e) if forbids_writing(&e) && has_database(&dir)? => Self::claim_to_read(dir),
             Err(e) => Err(OpenError::io(&path, "open the lock file", e)),
@@ -100,13 +106,17 @@ impl DataDir {
             Err(e) if e.kind() == io::ErrorKind::NotFound => None,
             Err(e) => return Err(OpenError::io(&path, "open the lock file", e)),
         };
-        Ok(Self { dir, read_only: true, lock })
+        Ok(Self { dir, read_only: true, lacks_room: false.into(), lock })
     }
 
     /// Opens an existing data folder without changing a byte of it. Fails if a process has it open for writing.
     pub(crate) fn inspect(dir: &Path) -> Result<Self, OpenError> {
         let dir = std::path::absolute(dir).map_err(|e| OpenError::path_io(dir, "find the folder", e))?;
-        if !has_database(&dir)? && !is_data_folder(&dir) && !Marker::Restoring.is_in(&dir) {
+        if !has_database(&dir)?
+            && !is_data_folder(&dir)
+            && !Marker::Restoring.is_in(&dir)
+            && !is_unfinished_backup(&dir)
+        {
             return Err(OpenError::unusable(&dir, "holds no data of registrar"));
         }
         Self::claim_to_read(dir)
@@ -118,7 +128,7 @@ impl DataDir {
             // A server runs, so the files of its log are there.
             Err(error) if error.is_in_use() => {
                 let dir = std::path::absolute(dir).map_err(|e| OpenError::path_io(dir, "find the folder", e))?;
-                Ok(Self { dir, read_only: false, lock: None })
+                Ok(Self { dir, read_only: false, lacks_room: false.into(), lock: None })
             }
             inspected => inspected,
         }
@@ -137,6 +147,20 @@ impl DataDir {
     /// Marks the folder as read-only, so that its database will be opened only for reading. The lock stays held.
     pub(crate) const fn forbid_writing(&mut self) {
         self.read_only = true;
+    }
+
+    pub(crate) fn lacks_room(&self) -> bool {
+        self.lacks_room.load(Ordering::Acquire)
+    }
+
+    pub(crate) fn set_lacks_room(&self, lacks_room: bool) {
+        self.lacks_room.store(lacks_room, Ordering::Release);
+    }
+
+    /// Notes whether the folder has a database and its disk is full. No process may have that database open to write.
+    pub(crate) fn check_room(&self) {
+        let has_database = self.database().metadata().is_ok_and(|file| file.len() > 0);
+        self.set_lacks_room(!self.read_only && has_database && disk::is_disk_full(&self.dir));
     }
 
     /// Reads the number of the database's last commit from the lock file, if that is open and has one.
@@ -179,11 +203,14 @@ impl DataDir {
         self.dir.join(FIRST_DATABASE)
     }
 
-    /// Returns the URI by which `SQLite` reads a database of this folder. If the folder is read-only and has no
-    /// write-ahead log, the URI says `immutable`, so that `SQLite` does not try to create the files of a log.
+    /// Returns the URI by which `SQLite` reads a database of this folder. If the folder is read-only or full, and has
+    /// no write-ahead log, the URI says `immutable`, so that `SQLite` does not try to create the files of a log.
     pub(crate) fn uri(&self, file: &Path) -> Result<String, OpenError> {
         let has_log = fs::metadata(file.with_extension("db-wal")).is_ok_and(|log| log.len() > 0);
-        uri_of(file, self.read_only && !has_log)
+        if self.lacks_room() && has_log {
+            return Ok(uri_of(file, false)? + readers::PRIVATE_INDEX);
+        }
+        uri_of(file, (self.read_only || self.lacks_room()) && !has_log)
     }
 
     /// The URI by which `SQLite` reads the database file alone, even if a log lies beside it.
@@ -208,7 +235,7 @@ impl DataDir {
             Err(error) if error.kind() != io::ErrorKind::NotFound => {
                 return Err(OpenError::io(&file, "read the format file", error));
             }
-            // The format file is missing. A database without it belongs to another program, or to an unfinished backup.
+            // The format file is missing. A database without it belongs to another program.
             Err(_) if has_database(&self.dir)? => return Err(OpenError::no_format(&self.dir)),
             Err(_) if self.log().exists() => return Err(self.no_database()),
             Err(_) => {
@@ -233,14 +260,11 @@ impl DataDir {
 
     /// Atomically writes the folder's format file, with the number of the current format.
     pub(crate) fn write_format(&self) -> Result<(), OpenError> {
-        let failed = |e| OpenError::path_io(&self.dir, "write the format file", e);
-        let fresh = self.dir.join(NEW_FORMAT);
-        let mut file = private::file().create(true).truncate(true).open(&fresh).map_err(failed)?;
-        writeln!(file, "{FORMAT_NAME} {FORMAT_NUMBER}").and_then(|()| file.sync_all()).map_err(failed)?;
+        let text = format!("{FORMAT_NAME} {FORMAT_NUMBER}\n");
+        replace_file(&self.dir.join(FORMAT), text.as_bytes(), FilePermissions::OwnerOnly)
+            .map_err(|e| OpenError::path_io(&self.dir, "write the format file", e))?;
         tracing::trace!(step = "format written");
-        fs::rename(&fresh, self.dir.join(FORMAT)).map_err(failed)?;
-        tracing::trace!(step = "format renamed");
-        self.sync()
+        Ok(())
     }
 }
 

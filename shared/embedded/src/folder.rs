@@ -2,6 +2,7 @@
 //! concurrent readers.
 
 use crate::data_dir::{DataDir, Format};
+use crate::disk::{FULL_DISK, is_disk_full};
 use crate::fairness::yield_if_over_budget;
 use crate::group::{WriteOutcome, WriteResult};
 use crate::readers::ReaderPool;
@@ -13,8 +14,8 @@ use registrar_store::table::{
 };
 use registrar_store::{RefusalCause, StoreError};
 use std::path::Path;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use tokio::sync::Semaphore;
 
 /// About how many bytes of a range of keys are read on the request's own thread: a few hundred keys, in less than a
@@ -32,8 +33,9 @@ const IS_BACKUP: &str = "the data folder is read-only, because it is a backup; t
 pub struct FolderTable {
     readers: Arc<ReaderPool>,
     long_ranges: Arc<Semaphore>,
-    /// The thread that makes all writes. `None` if the table was opened only for reading.
-    writer: Option<Writer>,
+    /// The thread that makes all writes. It is missing if the table was opened only for reading, and as long as the
+    /// disk has been full since the table was opened.
+    writer: OnceLock<Writer>,
     /// Whether the folder still has [`Marker::New`], the file which says that no item has been written to it yet.
     is_new: AtomicBool,
     /// Whether the database is known to be corrupt.
@@ -44,6 +46,7 @@ pub struct FolderTable {
 impl FolderTable {
     /// Opens the table in `dir`. Makes the folder and an empty table if they are missing, and converts a folder of
     /// registrar 0.1.0. A folder that this process may only read is opened as it is ([`FolderTable::is_read_only`]).
+    /// On a full disk the table answers reads, and takes writes as soon as there is room.
     ///
     /// # Errors
     /// One line that says what is wrong and where. For example, the folder cannot be used, another process holds it,
@@ -53,6 +56,7 @@ impl FolderTable {
         if dir.format()? == Format::First {
             takeover::take_over(&dir)?;
         }
+        dir.check_room();
         dir.check_whole()?;
         Self::over(dir)
     }
@@ -81,7 +85,14 @@ impl FolderTable {
         }
         let is_new = AtomicBool::new(Marker::New.is_in(dir.path()));
         let file = dir.database();
-        let writer = (!dir.is_read_only()).then(|| start_writer(&dir)).transpose()?;
+        let writer = if dir.is_read_only() {
+            OnceLock::new()
+        } else if dir.lacks_room() {
+            tracing::warn!(folder = %dir.path().display(), "{FULL_DISK}, so writes fail until there is room");
+            OnceLock::new()
+        } else {
+            OnceLock::from(start_writer(&dir)?)
+        };
         let readers = ReaderPool::open(dir.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
         Ok(Self {
             readers: Arc::new(readers),
@@ -95,7 +106,7 @@ impl FolderTable {
 
     /// Whether the table was opened only for reading: on request, or because the folder is read-only or damaged.
     pub const fn is_read_only(&self) -> bool {
-        self.writer.is_none()
+        self.dir.is_read_only()
     }
 
     /// Reads all items of the table, ordered by partition key and then by sort key.
@@ -128,17 +139,45 @@ impl FolderTable {
     }
 
     async fn decide(&self, plan: WriteSet) -> WriteResult {
-        let Some(writer) = &self.writer else {
+        if self.is_read_only() {
             if Marker::Backup.is_in(self.dir.path()) {
                 return Err(StoreError::Refused(RefusalCause::Backup, IS_BACKUP.to_owned()));
             }
             return Err(StoreError::Disk(disk::READ_ONLY.to_owned()));
-        };
-        let verdict = writer.decide(plan).await?;
+        }
+        let verdict = match self.writer()?.decide(plan).await {
+            // `SQLite` reports a used-up quota, or no room for the index of its log, like any other I/O error.
+            Err(StoreError::Disk(_)) if is_disk_full(self.dir.path()) => Err(StoreError::Disk(FULL_DISK.to_owned())),
+            verdict => verdict,
+        }?;
         if self.is_new.load(Ordering::Acquire) {
             self.end_being_new().map_err(|error| StoreError::Disk(error.to_string()))?;
         }
         Ok(verdict)
+    }
+
+    /// Returns the writer. If the disk was full when the table was opened, it starts the writer once there is room.
+    fn writer(&self) -> Result<&Writer, StoreError> {
+        if self.writer.get().is_none() && !is_disk_full(self.dir.path()) {
+            let started = self.readers.reopen(|uri| self.start_late_writer(uri));
+            started.map_err(|error| StoreError::Disk(error.to_string()))?;
+        }
+        self.writer.get().ok_or_else(|| StoreError::Disk(FULL_DISK.to_owned()))
+    }
+
+    /// Starts the writer while no reader is open, and gives `uri` the value with which readers see its commits.
+    fn start_late_writer(&self, uri: &mut String) -> Result<(), OpenError> {
+        if self.writer.get().is_some() {
+            return Ok(());
+        }
+        let started = start_writer(&self.dir);
+        self.dir.set_lacks_room(started.is_err());
+        *uri = self.dir.uri(&self.dir.database())?;
+
+        let writer = started?;
+        self.writer.get_or_init(|| writer);
+        tracing::info!(folder = %self.dir.path().display(), "the disk has room again, so writes are accepted");
+        Ok(())
     }
 
     fn end_being_new(&self) -> Result<(), OpenError> {

@@ -37,6 +37,7 @@ pub use backup::{RestoreCopy, backup};
 pub use cache::{CacheRule, ItemCache};
 pub use cached::CachedTable;
 pub use data_dir::{FORMAT_NUMBER, holds_registry, is_data_folder, is_unused};
+pub use disk::{FULL_DISK, is_disk_full};
 pub use error::OpenError;
 pub use folder::FolderTable;
 pub use marker::Marker;

@@ -41,7 +41,9 @@ pub use protocol::reply::Delay;
 pub use protocol::response_headers::ResponseHeaders;
 pub use protocol::response_limit::ResponseLimit;
 pub use registrar_api::ErrorCode;
-pub use service::options::{ConnectionLimits, FeedOptions, HttpOptions, RouteSet, UNKNOWN_COMMIT, set_commit};
+pub use service::options::{
+    ConnectionLimits, DiskCheck, FeedOptions, HttpOptions, RouteSet, UNKNOWN_COMMIT, set_commit,
+};
 pub use service::response_cache::ResponseCacheOptions;
 pub use service::route::Route;
 pub use service::web_ui::{Mount, PAGES_PATH, PageOptions, Pages, ServedPages, SigningKey, UiPermissions, UiRequest};

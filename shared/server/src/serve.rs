@@ -13,7 +13,8 @@ use crate::tls::Tls;
 use crate::{access, audit, changes, open_files, telemetry};
 use futures_util::future::LocalBoxFuture;
 use hyper_util::server::graceful::GracefulShutdown;
-use registrar_http::{FeedOptions, HttpOptions, HttpService, ServedPages, ServerSettings, service};
+use registrar_embedded::{FULL_DISK, is_disk_full};
+use registrar_http::{DiskCheck, FeedOptions, HttpOptions, HttpService, ServedPages, ServerSettings, service};
 use registrar_identity::read_key_file;
 use registrar_registry::Registry;
 use registrar_settings::{Values, declared};
@@ -133,6 +134,10 @@ async fn adapt_options_to_data(
     options.pages.served = pages(&options.values, place, opened.is_read_only, has_tls);
     options.is_on_loopback = address.ip().to_canonical().is_loopback();
     options.is_alone = !matches!(place, DataLocation::Table { .. });
+    if let (DataLocation::Folder(folder), true) = (place, may_write) {
+        options.disk =
+            Some(DiskCheck { folder: folder.clone(), problem: |folder| is_disk_full(folder).then_some(FULL_DISK) });
+    }
     options.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
     Ok(())
 }

@@ -2,16 +2,17 @@
 
 use crate::place::DataLocation;
 use futures_util::future::BoxFuture;
+use registrar_embedded::is_disk_full;
 use registrar_http::SigningKey;
 use registrar_identity::read_secret_file;
 use registrar_model::Sha256Hash;
-use registrar_text::explain_denial;
+use registrar_text::{FilePermissions, create_file, explain_denial};
 use ring::rand::{SecureRandom, SystemRandom};
-use std::fs::{self, OpenOptions, Permissions};
-use std::io::{self, ErrorKind, Write};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::fs::{self, Permissions};
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{fmt, future};
 
 const FILE: &str = "ui-signing-key";
@@ -25,7 +26,11 @@ pub(crate) enum GeneratedKey {
     /// or replacing it takes effect at once.
     File(PathBuf),
     /// A key in the file `ui-signing-key` of the data folder. The file is read for each page of the web UI.
-    OwnFile(PathBuf),
+    OwnFile {
+        file: PathBuf,
+        /// The key that is in use while a full disk has no room for the file.
+        unsaved: Mutex<Option<String>>,
+    },
     /// A key that is kept only in memory, so it ends with the process.
     Memory { key: OnceLock<Read>, is_table_shared: bool },
 }
@@ -35,7 +40,9 @@ impl GeneratedKey {
     pub(crate) fn of(file: Option<PathBuf>, place: &DataLocation, is_read_only: bool) -> Self {
         match (file, place) {
             (Some(file), _) => Self::File(file),
-            (None, DataLocation::Folder(folder)) if !is_read_only => Self::OwnFile(folder.join(FILE)),
+            (None, DataLocation::Folder(folder)) if !is_read_only => {
+                Self::OwnFile { file: folder.join(FILE), unsaved: Mutex::default() }
+            }
             (None, _) => {
                 Self::Memory { key: OnceLock::new(), is_table_shared: matches!(place, DataLocation::Table { .. }) }
             }
@@ -47,7 +54,7 @@ impl SigningKey for GeneratedKey {
     fn read(&self) -> BoxFuture<'_, Read> {
         Box::pin(future::ready(match self {
             Self::File(file) => of_file(file),
-            Self::OwnFile(file) => reset_mode(file).and_then(|()| of_file(file)),
+            Self::OwnFile { file, unsaved } => of_own_file(file, unsaved),
             Self::Memory { key, is_table_shared } => key.get_or_init(|| in_memory(*is_table_shared)).clone(),
         }))
     }
@@ -90,23 +97,39 @@ fn reset_mode(file: &Path) -> Result<(), String> {
         .map_err(|error| format!("cannot reset the mode of {}: {error}", file.display()))
 }
 
+/// Reads the key in the data folder. If a full disk has no room for a new key, that key stays in `unsaved` until it has.
+fn of_own_file(file: &Path, unsaved: &Mutex<Option<String>>) -> Read {
+    if !file.exists() {
+        let mut unsaved = unsaved.lock().unwrap_or_else(PoisonError::into_inner);
+        let key = unsaved.take().map_or_else(generated, Ok).map_err(|error| cannot_create(file, error))?;
+        if let Err(error) = create(file, &key) {
+            if !file.parent().is_some_and(is_disk_full) {
+                return Err(cannot_create(file, error));
+            }
+            return Ok(unsaved.insert(key).as_bytes().into());
+        }
+    }
+    reset_mode(file)?;
+    of_file(file)
+}
+
+fn cannot_create(file: &Path, error: io::Error) -> String {
+    format!("cannot create {}: {}", file.display(), explain_denial(error, file, None))
+}
+
 fn of_file(file: &Path) -> Read {
     if !file.exists() {
-        create(file)
-            .map_err(|error| format!("cannot create {}: {}", file.display(), explain_denial(error, file, None)))?;
+        generated().and_then(|key| create(file, &key)).map_err(|error| cannot_create(file, error))?;
     }
     let key = read_secret_file(file)?;
     let key = Some(key.trim_ascii()).filter(|key| key.len() >= MIN_BYTES);
     key.map(Arc::from).ok_or_else(|| format!("{} has fewer than {MIN_BYTES} bytes; delete it", file.display()))
 }
 
-/// Creates `file` with a new random key. The file appears whole or not at all. Of two requests or servers that create
-/// it, the first wins.
-fn create(file: &Path) -> io::Result<()> {
-    let draft = file.with_extension(format!("{:016x}", fastrand::u64(..)));
-    let mut written = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&draft)?;
-    let whole = generated().and_then(|key| writeln!(written, "{key}")).and_then(|()| written.sync_all());
-    let linked = whole.and_then(|()| fs::hard_link(&draft, file));
-    fs::remove_file(&draft)?;
-    linked.or_else(|error| if error.kind() == ErrorKind::AlreadyExists { Ok(()) } else { Err(error) })
+/// Creates `file` with a key. Of two requests or servers that create it, the first wins.
+fn create(file: &Path, key: &str) -> io::Result<()> {
+    match create_file(file, format!("{key}\n").as_bytes(), FilePermissions::OwnerOnly) {
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
+        created => created,
+    }
 }

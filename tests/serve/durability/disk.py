@@ -25,7 +25,6 @@ ANY = ("--listen", "127.0.0.1:0")
 TMPFS = "--own-mounts"
 NOBODY = 65534
 FULL = "Error while registering a schema: the disk of the data folder is full"
-UNWRITABLE = "Error while registering a schema: the disk of the data folder cannot be read or written"
 LEFT_OUT = 77
 READ_ONLY = "Error while registering a schema: the data folder is read-only"
 checks = Checks()
@@ -96,7 +95,7 @@ def full_by_limit():
         def limit(server, most):
             resource.prlimit(server.process.pid, resource.RLIMIT_FSIZE, (most, resource.RLIM_INFINITY))
 
-        full("file size limit", os.path.join(work, "data"), UNWRITABLE, lambda server: limit(server, 1_000_000),
+        full("file size limit", os.path.join(work, "data"), FULL, lambda server: limit(server, 1_000_000),
              lambda server: limit(server, resource.RLIM_INFINITY))
 
 

@@ -19,7 +19,7 @@ use registrar_store::table::Table;
 use support::{count_up, counts, old_folder, scratch};
 
 const VERDICTS: [&str; 4] = ["Ok(Committed)", "Ok(Committed)", "Ok(Conflict)", "Ok(Committed)"];
-const DISK_ERROR: &str = r#"Err(Permanent(Disk("the disk of the data folder cannot be read or written")))"#;
+const DISK_ERROR: &str = r#"Err(Permanent(Disk("the disk of the data folder is full")))"#;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() {
@@ -94,7 +94,7 @@ fn in_a_takeover(blow: &str) -> usize {
         let dir = old_folder("takeover");
         let Some((step, _)) = strike("takeover", blow, steps, &dir) else { break };
         steps += 1;
-        let is_done = step == "format renamed" || (step == "format written" && blow != "kill");
+        let is_done = step == "format written";
         let format = if is_done { "registrar-data 2\n" } else { "registrar-data 1\n" };
         assert_eq!(fs::read_to_string(dir.join("format")).unwrap(), format, "{blow} at {step}");
         assert!(FolderTable::open(&dir).unwrap().items().unwrap() == expected, "{blow} at {step}");

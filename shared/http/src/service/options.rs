@@ -8,6 +8,7 @@ use crate::protocol::request_error::RequestError;
 use crate::{AllowedOrigins, AuthOptions, CodecOptions, PageOptions, ResponseCacheOptions, ResponseHeaders, Telemetry};
 use http::request::Parts;
 use registrar_settings::{Values, declared};
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 static COMMIT: OnceLock<Option<&str>> = OnceLock::new();
@@ -28,6 +29,15 @@ pub struct FeedOptions {
     pub holds_requests: bool,
     /// Whether the process's data is read-only, so that it cannot give pending changes their positions in the feed.
     pub is_read_only: bool,
+}
+
+/// The test of a data folder's disk for `/ready`.
+#[derive(Clone, Debug)]
+pub struct DiskCheck {
+    /// The data folder.
+    pub folder: PathBuf,
+    /// Returns why the folder takes no writes, or `None` if it has room.
+    pub problem: fn(&Path) -> Option<&'static str>,
 }
 
 /// Which routes a service offers: all of them, or only those that do not write.
@@ -59,6 +69,8 @@ pub struct HttpOptions {
     pub stores_refusals: bool,
     /// Whether this is the only process that uses the registry's data.
     pub is_alone: bool,
+    /// The test of the disk, if the data is in a folder that this process writes.
+    pub disk: Option<DiskCheck>,
     /// Whether the server listens only on a loopback address.
     pub is_on_loopback: bool,
     /// The settings of the request log and of traces.
@@ -148,6 +160,7 @@ impl HttpOptions {
             records_usage: values.get(&declared::REGISTRAR_USAGE),
             stores_refusals: values.get(&declared::REGISTRAR_STORE_REFUSALS),
             is_alone: false,
+            disk: None,
             is_on_loopback: false,
             telemetry: Telemetry::default(),
             response_cache: ResponseCacheOptions::default(),

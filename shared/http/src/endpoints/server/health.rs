@@ -45,7 +45,7 @@ pub(crate) static HEALTH: Route = Route::get(
 .no_store();
 
 async fn up(_: Call) -> HandlerResult {
-    json(&api::Health { status: "UP".into() })
+    json(&api::Health { status: "UP".into(), problem: None })
 }
 
 pub(crate) static READY: Route = Route::get(
@@ -57,7 +57,7 @@ pub(crate) static READY: Route = Route::get(
         group: "Server",
         summary: "Check that the table can be read",
         activity: "answering a probe",
-        success: Success::json("It could be read within the last second, or it is down and this process has cached responses to send (`degraded`).", Named(api::Health::NAME)),
+        success: Success::json("It could be read within the last second, or it is down and this process has cached responses to send (`degraded`). With a full disk, the status is `degraded` too.", Named(api::Health::NAME)),
     },
 )
 .errors(&[Unavailable])
@@ -65,9 +65,13 @@ pub(crate) static READY: Route = Route::get(
 
 async fn ready(call: Call) -> HandlerResult {
     if is_ready(&call).await {
-        up(call).await
+        // A full disk must not take the server out of service, since it still answers reads.
+        match call.options().disk.as_ref().and_then(|disk| (disk.problem)(&disk.folder)) {
+            Some(problem) => json(&api::Health { status: "degraded".into(), problem: Some(problem.into()) }),
+            None => up(call).await,
+        }
     } else if call.shared.response_cache.as_ref().is_some_and(|cache| cache.bridges_outage(call.registry().store())) {
-        json(&api::Health { status: "degraded".into() })
+        json(&api::Health { status: "degraded".into(), problem: None })
     } else {
         Err(RequestError::Unavailable("the table cannot be read".to_owned()))
     }
