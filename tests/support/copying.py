@@ -65,9 +65,16 @@ class Pair:
         return (self.folder / "watch.log").read_text()
 
     def stop(self) -> int:
+        """Ends the watch while the source is frozen, so that it finishes. Afterwards both registries are writable again."""
         assert self.process
+        self.source.do("PUT", "/mode/:.__GLOBAL:", {"mode": "READONLY"})
         self.process.terminate()
-        return self.process.wait(120)
+        status = self.process.wait(120)
+
+        self.source.do("DELETE", "/mode/:.__GLOBAL:")
+        if self.target.get("/mode/:.__GLOBAL:")["mode"] == "READONLY":
+            self.target.do("DELETE", "/mode/:.__GLOBAL:")
+        return status
 
     def kill(self) -> None:
         if self.process:

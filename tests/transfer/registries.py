@@ -105,6 +105,16 @@ class Command:
         self.answer = json.loads(printed or "{}")
         return self
 
+    def finish(self, source, target, *statuses):
+        """Ends a watch while its source is frozen, and then makes both registries writable again."""
+        source.set_mode(":.__GLOBAL:", "READONLY")
+        self.process.terminate()
+        self.end(*statuses)
+        for registry in source, target:
+            if registry.mode(":.__GLOBAL:") == "READONLY":
+                registry.must("DELETE", "/mode/:.__GLOBAL:")
+        return self
+
     def until(self, holds):
         """Polls, and fails if the command ends first."""
         deadline = time.monotonic() + SECONDS

@@ -181,8 +181,7 @@ def test_a_watch_compares_only_at_its_end(withdrawn, start):
         withdrawn.register("quiet", C)
         watch.until(lambda: "changes copied" in watch.notes)
         assert not [path for path in paths if path.endswith("/latest")]
-        watch.process.terminate()
-        assert ("last", "latest") in watch.end(3).kinds("differences")
+        assert ("last", "latest") in watch.finish(withdrawn, target, 3).kinds("differences")
 
 
 def test_the_repair_of_revived_versions_keeps_what_happened_after_the_switch(withdrawn, target):

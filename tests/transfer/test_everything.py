@@ -92,8 +92,7 @@ def test_a_watch_ends_with_the_deks_and_drafts_of_its_last_round(source, start):
         source.must("POST", KEKS + "/own/deks/orders", {"version": 3, "algorithm": "AES128_GCM", "encryptedKeyMaterial": "Yw=="})
         change(source, "DELETE", KEKS + "/own/deks/orders/versions/3")
         source.must("DELETE", "/subjects/drafted/drafts/1")
-        watch.process.terminate()
-        watch.end(0)
+        watch.finish(source, target, 0)
     assert timeless(entries(target)) == timeless(entries(source))
 
 

@@ -71,8 +71,7 @@ def test_subjects_that_would_inherit_options_are_named_and_the_remedy_lasts(clic
         watch.until(lambda: "following" in watch.notes)
         clicks.configure("clicks", compatibility="FULL_TRANSITIVE")
         watch.until(lambda: target.must("GET", "/config/clicks")["compatibilityLevel"] == "FULL_TRANSITIVE")
-        watch.process.terminate()
-        watch.end(0)
+        watch.finish(clicks, target, 0)
     behaves_as_the_source("FULL_TRANSITIVE")
 
 
@@ -149,8 +148,7 @@ def test_a_watch_follows_a_permanent_delete_between_two_reads_of_the_feed(start)
         steps.append("armed")
         source.must("DELETE", "/subjects/trial")
         watch.until(lambda: "deleted" in steps)
-        watch.process.terminate()
-        watch.end(0)
+        watch.finish(source, target, 0)
     assert target.must("GET", "/subjects?deleted=true") == ["stays"]
 
 

@@ -193,8 +193,7 @@ class TestWatch:
             for query in sorted({"", delete}):
                 source.must("DELETE", "/subjects/s" + query)
             source.register("late", B)
-            watch.process.terminate()
-            assert (("s", "associations") in watch.end(3 * is_own).kinds("differences")) == is_own
+            assert (("s", "associations") in watch.finish(source, target, 3 * is_own).kinds("differences")) == is_own
         assert associated(target) == ({"own": "s"} if is_own else {})
         assert ("late", 1) in target.versions() and target.mode("other") is None
         assert (target.versions() == source.versions()) != is_own
@@ -212,8 +211,7 @@ class TestWatch:
                 dissociate(source, topic)
             associate(source, "moved", subject="other")
             watch.until(lambda: associated(target) == {"moved": "other"} or "another association" in watch.notes)
-            watch.process.terminate()
-            watch.end(0)
+            watch.finish(source, target, 0)
         assert associated(target) == {"moved": "other"} and target.versions() == source.versions()
 
     def test_it_leaves_the_association_of_a_subject_that_has_left_import(self, start, target):
@@ -224,8 +222,7 @@ class TestWatch:
             watch.until(lambda: "following" in watch.notes)
             target.set_mode(":.n:t-value", "READWRITE")
             dissociate(source, "t")
-            watch.process.terminate()
-            assert "the source has removed that of" in str(watch.end(3).answer)
+            assert "the source has removed that of" in str(watch.finish(source, target, 3).answer)
         assert associated(target) == {"t": ":.n:t-value"} and (":.n:t-value", 1) in target.versions()
 
     def test_it_names_a_key_and_a_context_that_the_source_has_removed(self, source, target):
@@ -235,8 +232,7 @@ class TestWatch:
             watch.until(lambda: "following" in watch.notes)
             for path in (KEKS + "/k/deks/s", KEKS + "/k/deks/s?permanent=true", "/contexts/.empty"):
                 assert source.send("DELETE", path).status == 204
-            watch.process.terminate()
-            assert watch.end(3).kinds("differences") == {("s", "dek")} and "removal of the context .empty" in watch.notes
+            assert watch.finish(source, target, 3).kinds("differences") == {("s", "dek")} and "removal of the context .empty" in watch.notes
         assert target.must("GET", KEKS + "/k/deks") == ["s"]
 
     def test_it_copies_the_versions_of_a_former_alias(self, start, target):
@@ -248,6 +244,5 @@ class TestWatch:
             source.must("DELETE", "/config/s")
             source.register("s", json.dumps("int"))
             watch.until(lambda: ("s", 1) in target.versions() or "it is an alias" in watch.notes)
-            watch.process.terminate()
-            watch.end(0)
+            watch.finish(source, target, 0)
         assert target.versions() == source.versions()

@@ -111,8 +111,8 @@ def test_a_watch_goes_on_beside_a_refused_setting(source, start):
     target = start(REGISTRAR_ID_RANGE="1000-1999")
     source.register("s", A)
     source.configure("s", compatibility="FULL")
-    with Command("import", refusing(target, lambda call: call.path == "/config/s"), "--from", source.url, "--watch", "600") as watch:
+    with Command("import", refusing(target, lambda call: call.path == "/config/s"), "--from", source.url, "--watch", "600",
+                 "--keep-mode", ":.__GLOBAL:") as watch:
         watch.until(lambda: "following" in watch.notes)
-        watch.process.terminate()
-        assert watch.end(3).kinds("differences") == {("s", "config")}
+        assert watch.finish(source, target, 3).kinds("differences") == {("s", "config")}
     assert watch.notes.count("not here") == 1 and "changes copied" not in watch.notes and target.versions() == source.versions()

@@ -67,8 +67,10 @@ def test_clients_see_the_same_after_a_watch(start, name):
     with peers.replay(recording, set()) as url, Command("import", target, "--from", url, "--watch", "600") as watch:
         watch.until(lambda: "following" in watch.notes)
         watch.process.terminate()
-        watch.end(0)
-    assert differences(recording, target, watch.notes) == []
+        # A recording cannot be frozen, so the watch pauses, and a plain import finishes.
+        assert "the watch is paused" in watch.end(1).notes
+        notes = run("import", target, "--from", url).notes
+    assert differences(recording, target, notes) == []
 
 
 def test_a_context_of_axonops_inherits_the_global_level_and_a_later_freeze(target):

@@ -133,8 +133,7 @@ def test_a_watch_follows_an_earlier_import(source, rehearsed):
         source.register("quiet", C)
         source.must("DELETE", "/subjects/quiet/versions/1")
         command.until(lambda: rehearsed.versions() == source.versions())
-        command.process.terminate()
-        command.end(0)
+        command.finish(source, rehearsed, 0)
     assert rehearsed.everything() == source.everything()
 
 

@@ -51,8 +51,7 @@ def follow(source, target, front, *rounds):
                     method, path = change.split()
                     source.must(method, "/subjects/" + path)
             command.until(lambda: target.versions() == source.versions())
-        command.process.terminate()
-        command.end(0)
+        command.finish(source, target, 0)
     return [path for _, path, _ in front.writes if "permanent" in path]
 
 
@@ -92,8 +91,7 @@ def test_an_undelete_is_finished_after_a_fault_at_each_of_its_writes(stated, sta
         command.end(-9 if is_killed else 6)
     with Command("import", front, *words) as command:
         command.until(lambda: "following" in command.notes)
-        command.process.terminate()
-        command.end(0)
+        command.finish(stated, target, 0)
     assert struck and target.everything() == stated.everything()
     assert not any("permanent" in path for _, path, _ in front.writes)
 

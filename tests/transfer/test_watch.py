@@ -11,8 +11,8 @@ def target(start, source):
     return start(REGISTRAR_ID_RANGE="1000-1999")
 
 
-def watch(source, target):
-    command = Command("import", target, "--from", source.url, "--watch", "0.01")
+def watch(source, target, *flags):
+    command = Command("import", target, "--from", source.url, "--watch", "0.01", *flags)
     command.until(lambda: "following" in command.notes)
     return command
 
@@ -47,8 +47,7 @@ def test_only_the_first_and_the_last_round_scan_the_tables(source, target):
         source.configure("only-settings", compatibility="NONE")
         command.until(lambda: target.versions() == source.versions())
         assert scans() == at_first > 0
-        command.process.terminate()
-        command.end(0)
+        command.finish(source, target, 0)
     assert target.must("GET", "/config/only-settings") == {"compatibilityLevel": "NONE"}
 
 
@@ -73,8 +72,7 @@ def test_it_follows_every_change_also_after_a_kill(source, target):
     source.register("user", '"int"')
     with watch(source, target) as command:
         source.register("s", C)
-        command.process.terminate()
-        command.end(0)
+        command.finish(source, target, 0)
     assert target.everything() == source.everything()
     assert target.register("own", '"long"') == 1000
 
@@ -94,19 +92,17 @@ def test_a_subject_that_another_writer_changed_is_reported_and_left(source, targ
         source.register("s", B)
         source.register("user", **referrer("R", "s", 2))
         source.register("free", '"int"')
-        command.process.terminate()
-        assert {("s", "version"), ("user", "reference")} <= command.end(3).kinds("differences")
+        assert {("s", "version"), ("user", "reference")} <= command.finish(source, target, 3).kinds("differences")
     assert target.versions() == {**theirs, ("free", 1): source.versions()["free", 1]}
 
 
 def test_a_version_that_the_target_refers_to_is_not_deleted(source, target):
     source.must("PUT", "/x/changes", {"enabled": True})
-    with watch(source, target) as command:
+    with watch(source, target, "--keep-mode", ":.__GLOBAL:") as command:
         target.register("own", **referrer("R", "s"))
         source.purge("/subjects/s")
         source.register("free", B)
-        command.process.terminate()
-        assert command.end(3).kinds("differences") == {("s", "reference")}
+        assert command.finish(source, target, 3).kinds("differences") == {("s", "reference")}
     assert target.must("GET", "/subjects") == ["free", "own", "s"]
 
 
@@ -118,3 +114,38 @@ def test_a_source_that_fails_or_is_empty_deletes_nothing(source, target):
         front.answer = lambda call: (200, []) if call.path.startswith("/subjects?") else (404, {})
         command.until(lambda: "not deleted: s: missing" in command.notes)
     assert target.versions() == source.versions()
+
+
+@pytest.mark.parametrize("frozen, writable", [([], ":.:, :.eu:"), ([":.:"], ":.eu:"), ([":.__GLOBAL:"], "own"), ([":.:", ":.eu:"], "own")])
+def test_a_signal_pauses_it_until_the_whole_source_is_frozen(source, target, frozen, writable):
+    source.register(":.eu:s", A)
+    if writable == "own":
+        source.register("own", A)
+        source.set_mode("own", "READWRITE")
+    with watch(source, target) as command:
+        for scope in frozen:
+            source.set_mode(scope, "READONLY")
+        command.process.terminate()
+        assert "still takes new schemas in %s, so" % writable in command.end(1).notes and "clients can switch" not in command.notes
+    assert target.mode(":.eu:s") == "IMPORT"
+
+    for scope in frozen:
+        source.must("DELETE", "/mode/" + scope)
+    with watch(source, target) as command:
+        source.register(":.eu:s", B)
+        command.until(lambda: target.versions() == source.versions())
+        for scope in ":.:", ":.eu:", "own":
+            source.set_mode(scope, "READONLY")
+        command.process.terminate()
+        assert "can switch" in command.end(0).notes
+
+
+def test_the_import_that_a_paused_watch_prints_finishes_the_migration(source, target):
+    with watch(source, target) as command:
+        command.process.terminate()
+        words = command.end(1).notes.rpartition("run: registrar import ")[2].split()
+    source.register("s", B)
+    assert "--watch" not in words and words[words.index("--url") + 1] == target.url
+    del words[words.index("--url"):words.index("--url") + 2], words[words.index("--retries"):words.index("--retries") + 2]
+    assert "clients can switch" in run("import", target, *words).notes
+    assert target.everything() == source.everything()

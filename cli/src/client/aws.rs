@@ -4,6 +4,7 @@ use super::network::{checked_url, https_client, timeout};
 use super::profile::{Profile, Setting, variable};
 use crate::failure::Failure;
 use crate::output::note;
+use crate::terminal::Terminal;
 use aws_config::SdkConfig;
 use registrar_client::{AwsReader, Signer};
 use registrar_net::{AwsEndpoint, ClientOptions, Trust};
@@ -43,5 +44,5 @@ pub(crate) async fn aws_reader(service: &str, profile: Profile) -> Result<AwsRea
     let config = load(&profile).await?;
     let signer = signer_of(service, &config)?;
     let url = checked_url(&AwsEndpoint::from_sdk(service, &config).resolve(service, &signer.region))?;
-    Ok(AwsReader::new(https_client(&profile, std::slice::from_ref(&url))?, url, signer))
+    Ok(AwsReader::new(https_client(&profile, std::slice::from_ref(&url))?, url, signer, &Terminal::Normal))
 }

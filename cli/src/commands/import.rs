@@ -14,6 +14,7 @@ use futures_util::stream;
 use registrar_client::Reporter;
 use registrar_model::{ContextName, NamePattern, SchemaId, SubjectGlob};
 use registrar_server::Signals;
+use registrar_text::name_some;
 use registrar_transfer::{
     Comparison, IdTableFile, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source, StopRequests,
 };
@@ -55,7 +56,7 @@ pub(crate) struct Import {
     /// Check for conflicts and print the plan, but write nothing
     #[arg(long)]
     dry_run: bool,
-    /// Follow the source until Ctrl-C or SIGTERM, waiting this many seconds between polls [default: 5]
+    /// Follow the source, waiting this many seconds between polls; Ctrl-C or SIGTERM finishes the migration if the source is frozen, and otherwise pauses it [default: 5]
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "5", value_parser = seconds)]
     watch: Option<Duration>,
     /// Permanently delete the copies that the source lacks, if a watch with this state file follows them or has reported them as missing
@@ -236,6 +237,14 @@ impl Import {
         match import.run(source, listen_for_signals).await? {
             ImportOutcome::Planned(plan) => print_plan(output, &plan, &advice),
             ImportOutcome::Copied(comparison) => print_comparison(output, &comparison, began.elapsed(), &advice),
+            ImportOutcome::Paused { writable_scopes } => {
+                let finish = advice.plain_command.flags(self.delete_missing.then_some("--delete-missing"));
+                Err(format!(
+                    "the watch is paused, because the source still takes new schemas in {}, so clients cannot switch yet; the same command continues it; to finish the migration, stop the source's writers, and run: {finish}",
+                    name_some(&writable_scopes)
+                )
+                .into())
+            }
         }
     }
 }

@@ -1,8 +1,8 @@
 //! A client for read requests to an AWS service with a JSON API, such as Glue, with retries.
 
-use crate::adaptive_limiter::backoff;
-use crate::{ErrorKind, Failure, Signer, plain};
-use http::Uri;
+use crate::retries::{Attempt, Retries};
+use crate::{ErrorKind, Failure, Reporter, Signer, plain};
+use http::{StatusCode, Uri};
 use registrar_net::HttpsClient;
 use registrar_net::aws::{self, CallError};
 use serde_json::Value;
@@ -14,31 +14,43 @@ pub struct AwsReader {
     url: Uri,
     signer: Signer,
     client: HttpsClient,
+    retries: Retries,
+    reporter: &'static dyn Reporter,
 }
 
 impl AwsReader {
     /// Returns a client of the AWS service at `url`, whose requests `signer` signs.
-    pub fn new(client: HttpsClient, url: Uri, signer: Signer) -> Self {
-        Self { url, signer, client }
+    pub fn new(client: HttpsClient, url: Uri, signer: Signer, reporter: &'static dyn Reporter) -> Self {
+        Self { url, signer, client, retries: Retries::new(RETRIES), reporter }
     }
 
-    /// Calls an AWS operation such as `AWSGlue.GetSchema`, and returns its JSON response. It retries up to six times
-    /// after throttling or an outage.
+    /// Calls an AWS operation such as `AWSGlue.GetSchema`, and returns its JSON response. It slows down and retries as
+    /// the calls of a registry do.
     pub async fn call(&self, target: &str, body: &Value) -> Result<Value, Failure> {
-        for round in 0..RETRIES {
-            match self.attempt(target, body).await {
-                Err(failure) if failure.is_transient() => {
-                    tokio::time::sleep(backoff(round)).await;
-                }
-                outcome => return outcome,
-            }
-        }
-        self.attempt(target, body).await
+        let slowed = || self.reporter.note(&format!("{} is throttling requests, so this command slows down", self.url));
+        let attempt = self.retries.run(true, || self.attempt(target, body), slowed).await?;
+        attempt
+            .map_err(CallError::NoResponse)
+            .and_then(|response| aws::read(&response))
+            .map_err(|error| self.failure(target, error))
     }
 
-    async fn attempt(&self, target: &str, body: &Value) -> Result<Value, Failure> {
+    async fn attempt(&self, target: &str, body: &Value) -> Result<Attempt, Failure> {
         let request = self.signer.signing().await?.request(&self.url.to_string(), target, body)?;
-        aws::call(&self.client, request).await.map_err(|error| match error {
+        let mut attempt = self.client.send(request).await;
+
+        // AWS throttles with the status 400, and the retries go by the status.
+        if let Ok(response) = &mut attempt
+            && !response.status().is_success()
+            && matches!(aws::read(response), Err(CallError::Refused(refusal)) if refusal.is_throttled())
+        {
+            *response.status_mut() = StatusCode::TOO_MANY_REQUESTS;
+        }
+        Ok(attempt)
+    }
+
+    fn failure(&self, target: &str, error: CallError) -> Failure {
+        match error {
             CallError::NoResponse(failure) => {
                 let kind = if failure.cause.is_transient() { ErrorKind::Unavailable } else { ErrorKind::Other };
                 kind.because(format!("cannot call {}: {}", self.url, self.client.explain(&failure)))
@@ -50,9 +62,14 @@ impl AwsReader {
                     _ if refusal.is_transient() => ErrorKind::Unavailable,
                     _ => ErrorKind::Other,
                 };
+                let is_throttled = refusal.is_throttled();
                 let [name, message] = [refusal.error_type, refusal.message].map(|text| plain(&text.into()));
-                kind.because(format!("{target} returned {}: {name}: {message}", refusal.status))
+                kind.because(if is_throttled {
+                    format!("{target} stays throttled: {name}: {message}; try again later, or with --parallel 1")
+                } else {
+                    format!("{target} returned {}: {name}: {message}", refusal.status)
+                })
             }
-        })
+        }
     }
 }

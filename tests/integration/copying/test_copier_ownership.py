@@ -297,7 +297,7 @@ def test_an_upgraded_watch_goes_on_beside_a_subject_that_its_team_has_changed(pa
     else:
         both.stop()
         (both.folder / STATE).unlink()
-        both.watch("--skip", "a")
+        both.watch("--skip", "a", "--keep-mode", ":.__GLOBAL:")
 
     for subject in "ab":
         both.source.register(subject, schema("second"))

@@ -58,7 +58,7 @@ def test_the_producer_of_a_map_is_named_and_cured(online, tmp_path):
     assert (status, produce(*MAPPED)[1]["id"]) == (200, cured["id"])
 
 
-def test_the_switch_of_the_guide_needs_no_mode_of_the_source(serve, stub, tmp_path):
+def test_the_switch_of_the_guide_needs_no_mode_of_the_source(serve, stub, registrar, tmp_path):
     old, new, log = Registry(serve().url), Registry(serve(env={"REGISTRAR_ID_RANGE": "1000000-2147483647"}).url), tmp_path / "log"
     no_route = Response({"error_code": 404, "message": "Not Found"}, 404)
     source = stub(lambda request: no_route if request.path.startswith(("/mode", "/x/")) else forward(old.url, request))
@@ -70,5 +70,7 @@ def test_the_switch_of_the_guide_needs_no_mode_of_the_source(serve, stub, tmp_pa
             old.register("late", "long")
         finally:
             watch.terminate()
-    assert watch.returncode == 0 and new.versions() == old.versions(), log.read_text()
+    assert watch.returncode == 1 and "the watch is paused" in log.read_text(), log.read_text()
+    finished = registrar(*shlex.split(log.read_text().rpartition("run: registrar ")[2]))
+    assert finished.returncode == 0 and new.versions() == old.versions(), finished
     assert new.register("afterwards", "string")["id"] > 2

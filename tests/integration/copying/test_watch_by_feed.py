@@ -54,6 +54,7 @@ def test_a_watch_follows_with_and_without_a_feed(serve, tmp_path, has_feed):
             is_copied()
             source.register(":.team:new", "int")
             is_copied()
+            source.do("PUT", "/mode/:.__GLOBAL:", {"mode": "READONLY"})
             watch.send_signal(signal.SIGINT)
             output, notes = watch.communicate(timeout=120)
             assert watch.returncode == 0 and "differences: 0" in output, notes

@@ -172,6 +172,15 @@ impl ProtobufSchema {
         inners.map(|inner| Self { inner: Arc::new(inner), targets: Arc::default() }).collect()
     }
 
+    /// Returns the paths that the schema imports, and that are neither among its references nor built in.
+    pub fn unresolved_imports(&self) -> Vec<String> {
+        let file = &self.inner.file;
+        let is_resolved = |path: &&String| {
+            built_in::index_of(path).is_some() || self.inner.references.iter().any(|import| import.name == **path)
+        };
+        file.imports.iter().chain(&file.public_imports).filter(|path| !is_resolved(path)).cloned().collect()
+    }
+
     /// Returns the names of the fields of all top-level messages, except for the fields in oneofs.
     pub fn field_names(&self) -> Vec<String> {
         let messages = self.inner.file.types.iter().filter_map(Type::message);

@@ -101,7 +101,12 @@ impl Refusal {
 
     /// Whether a retry may succeed, because the error is a 5xx or the request was throttled.
     pub fn is_transient(&self) -> bool {
-        self.status.is_server_error() || matches!(self.name(), Some("ThrottlingException" | "LimitExceededException"))
+        self.status.is_server_error() || self.is_throttled()
+    }
+
+    /// Whether the caller has exceeded a quota of requests.
+    pub fn is_throttled(&self) -> bool {
+        matches!(self.name(), Some("ThrottlingException" | "LimitExceededException"))
     }
 }
 
@@ -144,10 +149,13 @@ impl Signing<'_> {
     }
 }
 
-/// Sends a request that [`Signing::request`] has built, without retries, and returns the JSON of the response. An empty
-/// body gives null.
+/// Sends a request that [`Signing::request`] has built, without retries, and returns the JSON of the response.
 pub async fn call(client: &HttpsClient, request: Request<Bytes>) -> Result<Value, CallError> {
-    let response = client.send(request).await.map_err(CallError::NoResponse)?;
+    read(&client.send(request).await.map_err(CallError::NoResponse)?)
+}
+
+/// Returns the JSON of an AWS service's response, or the error that it reports. An empty body gives null.
+pub fn read(response: &http::Response<Bytes>) -> Result<Value, CallError> {
     let status = response.status();
     let body = serde_json::from_slice::<Value>(response.body());
     if status.is_success() {

@@ -2,8 +2,8 @@
 
 use super::preflight::scopes_around;
 use super::source::DesiredState;
-use super::{ImportOptions, reservation};
-use crate::inventory::{Inventory, SettingKind, shown};
+use super::{ImportOptions, Mapping, reservation};
+use crate::inventory::{Inventory, SettingKind, scope_of, shown};
 use registrar_model::{Mode, Subject};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,4 +72,16 @@ pub(super) fn left_out_contexts(
         *is_chosen.entry(subject.context()).or_default() |= matches && !mapping.skips(subject);
     }
     is_chosen.into_iter().filter(|(_, is_chosen)| !is_chosen).map(|(context, _)| context.as_str().to_owned()).collect()
+}
+
+/// Returns the contexts of the source that are not frozen, and the subjects whose own mode keeps them writable. What
+/// `--skip` leaves out does not count. `source` must be the whole source, before any renaming.
+pub(super) fn writable_scopes(source: &Inventory, mapping: &Mapping) -> Vec<String> {
+    let mut copied = source.scopes();
+    copied.retain(|scope| !mapping.skips(scope) && !scope.context().is_global());
+
+    let mut scopes: BTreeSet<_> = copied.iter().map(|scope| scope_of(scope.context())).collect();
+    scopes.extend(Some(Subject::parse("")).filter(|default_context| !mapping.skips(default_context)));
+    scopes.extend(copied.into_iter().filter(|scope| source.own_mode(scope).is_some()));
+    scopes.iter().filter(|scope| !Mode::parse(source.mode(scope)).is_some_and(Mode::is_read_only)).map(shown).collect()
 }

@@ -11,6 +11,7 @@ mod entry_plan;
 mod evidence;
 mod floor;
 mod following;
+mod glue_imports;
 mod id_table;
 mod journal;
 mod journal_file;
@@ -109,6 +110,11 @@ pub enum ImportOutcome {
     Planned(PlanSummary),
     /// The import has made its writes, and compared the target with the source. The comparison may show differences.
     Copied(Comparison),
+    /// `--watch` was stopped while the source took new schemas. The target's subjects stay in IMPORT mode.
+    Paused {
+        /// The contexts and subjects of the source that are not frozen.
+        writable_scopes: Vec<String>,
+    },
 }
 
 /// The summary of what an import would write, for a dry run or for an import that conflicts have blocked.
@@ -251,6 +257,10 @@ async fn copy(
     }
     if let Some(pause) = options.watch {
         round = Box::pin(watch(session, round, pause, listen()?, options.note)).await?;
+        // The signal may be a service manager's restart. Both registries would then take different versions.
+        if !round.writable_scopes().is_empty() {
+            return Ok(ImportOutcome::Paused { writable_scopes: round.writable_scopes().to_vec() });
+        }
     } else if let Err(failure) = session.write(&mut round).await {
         if let Err(release_failure) = session.release_finished(&mut round).await {
             (options.note)(&release_failure.message);
@@ -272,7 +282,7 @@ async fn watch(
     session.write(&mut first).await?;
     drop(first);
 
-    note("following the source; stop its writers, then press Ctrl-C");
+    note("following the source; to finish, freeze it, and then press Ctrl-C");
     while tokio::time::timeout(pause, stop.next()).await.is_err() {
         let round =
             async { if session.is_at_rest().await? { Ok(()) } else { follow(session, note, false).await.map(drop) } };

@@ -32,6 +32,13 @@ pub(super) struct Round {
     entries: EntryPlan,
 }
 
+impl Round {
+    /// Returns the contexts and subjects in which the source still took new schemas when it was read.
+    pub(super) fn writable_scopes(&self) -> &[String] {
+        &self.desired.writable_scopes
+    }
+}
+
 pub(super) struct Session<'a> {
     options: &'a ImportOptions,
     api: Api,
@@ -128,9 +135,14 @@ impl<'a> Session<'a> {
 
     pub(super) async fn read(&mut self, with_entries: bool) -> Result<Round, Failure> {
         self.is_intermediate_round = !with_entries;
-        let desired =
-            Box::pin(self.source.read(self.options, with_entries, &mut self.following, &mut self.journal.source))
-                .await?;
+        let desired = Box::pin(self.source.read(
+            &self.api,
+            self.options,
+            with_entries,
+            &mut self.following,
+            &mut self.journal.source,
+        ))
+        .await?;
         if let Some(outline) = &desired.outline {
             self.is_source_foreign = outline.catalog.is_none();
         }

@@ -7,7 +7,7 @@ use super::mapping::Mapping;
 use super::source_history::{SourceHistory, hides_nothing};
 use super::source_outline::SourceOutline;
 use super::texts::{self, TextPolicy};
-use super::{IdTableFile, ImportOptions, cutover, selection};
+use super::{IdTableFile, ImportOptions, cutover, glue_imports, selection};
 use crate::api::Api;
 use crate::entries::{EntryKind, HISTORY};
 use crate::files::{self, at};
@@ -130,6 +130,8 @@ pub(super) struct DesiredState {
     pub(super) referred: BTreeSet<Subject>,
     /// The contexts of the source in which `--only` and `--skip` leave no subject to copy.
     pub(super) left_out_contexts: Vec<String>,
+    /// The contexts and subjects in which the source takes new schemas, by their names on the source.
+    pub(super) writable_scopes: Vec<String>,
     pub(super) evidence: DeleteEvidence,
     pub(super) given: GivenIds,
     /// The source's versions and configurations before any renaming, for the import's final comparison. It is `None`
@@ -179,6 +181,7 @@ impl Source {
     /// `with_entries` includes KEKs, DEKs, drafts and rules. A watch reads those only in its first and last round.
     pub(super) async fn read(
         &mut self,
+        target: &Api,
         options: &ImportOptions,
         with_entries: bool,
         following: &mut WatchState,
@@ -200,6 +203,7 @@ impl Source {
             product_limits::note_karapaces_deleted_ids(&mut inventory);
         }
         let given = GivenIds { floor: inventory.first_id, highest: mapping.highest_ids(&inventory.highest_ids) };
+        let writable_scopes = cutover::writable_scopes(&inventory, mapping);
         let left_out_contexts = cutover::left_out_contexts(&inventory, options);
 
         let (mut inventory, referred) = select_and_rename(inventory, options)?;
@@ -207,10 +211,23 @@ impl Source {
         key_order.adapt_for_producers(&mut inventory, mapping)?;
         let may_be_normalized = author == SourceProduct::Registry && !key_order.is_sorted();
         let texts = TextPolicy { accepts_new_guids: self.accepts_new_guids, may_be_verbatim: true, may_be_normalized };
-        let faults = texts.settle(&mut inventory);
+        let mut faults =
+            if is_glue { Box::pin(glue_imports::resolve(&mut inventory, target)).await? } else { Vec::new() };
+        faults.extend(texts.settle(&mut inventory));
 
         let evidence = history.evidence(mapping, options.deletes_missing && !inventory.versions.is_empty());
-        Ok(DesiredState { inventory, faults, uuids, referred, left_out_contexts, evidence, given, outline, texts })
+        Ok(DesiredState {
+            inventory,
+            faults,
+            uuids,
+            referred,
+            left_out_contexts,
+            writable_scopes,
+            evidence,
+            given,
+            outline,
+            texts,
+        })
     }
 
     /// Without `--complete`, drops the API keys, the policy and the authors. With it, fails if the source lacks them.
