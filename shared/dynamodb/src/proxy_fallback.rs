@@ -36,6 +36,9 @@ pub(crate) struct ProxyFallback {
 #[derive(Clone, Debug)]
 struct DirectOrProxy {
     direct: SharedHttpConnector,
+    /// The direct route while the proxy remains to be tried. It gives up on a slow lookup of the table's name, so that
+    /// the attempt has time left for the proxy.
+    trial: SharedHttpConnector,
     fallback: Arc<ProxyFallback>,
 }
 
@@ -55,13 +58,22 @@ impl ProxyFallback {
     }
 
     /// Returns a connector that prefers `direct` and falls back to the proxy. It drops the connections to the proxy.
-    pub(crate) fn behind(self: &Arc<Self>, direct: SharedHttpConnector) -> SharedHttpConnector {
+    pub(crate) fn behind(
+        self: &Arc<Self>,
+        direct: SharedHttpConnector,
+        trial: SharedHttpConnector,
+    ) -> SharedHttpConnector {
         self.proxied.0.reconnect();
-        SharedHttpConnector::new(DirectOrProxy { direct, fallback: Arc::clone(self) })
+        SharedHttpConnector::new(DirectOrProxy { direct, trial, fallback: Arc::clone(self) })
+    }
+
+    /// Returns a description of the proxy for a request, or `None` if it has none.
+    fn proxy_for(&self, request: &HttpRequest) -> Option<String> {
+        self.proxies.name_for(&request.uri().parse().ok()?)
     }
 
     async fn send_after(&self, direct: ConnectorError, request: HttpRequest) -> Result<HttpResponse, ConnectorError> {
-        let Some(proxy) = request.uri().parse().ok().and_then(|url| self.proxies.name_for(&url)) else {
+        let Some(proxy) = self.proxy_for(&request) else {
             return Err(direct);
         };
         let url = request.uri().to_owned();
@@ -106,7 +118,9 @@ impl ProxyFallback {
 impl DirectOrProxy {
     async fn find_route(self, request: HttpRequest) -> Result<HttpResponse, ConnectorError> {
         let again = request.try_clone();
-        match (self.direct.call(request).await, again) {
+        let has_proxy_left = self.fallback.refusal.get().is_none() && self.fallback.proxy_for(&request).is_some();
+        let direct = if has_proxy_left { &self.trial } else { &self.direct };
+        match (direct.call(request).await, again) {
             (Ok(response), _) => {
                 self.fallback.route.get_or_init(|| Route::Direct);
                 Ok(response)

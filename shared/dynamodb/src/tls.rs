@@ -5,7 +5,7 @@ use crate::connect::{ATTEMPT_TIMEOUT, CONNECT_TIMEOUT};
 use crate::proxy_fallback::ProxyFallback;
 use aws_smithy_runtime_api::client::http::SharedHttpConnector;
 use registrar_net::aws::SdkConnector;
-use registrar_net::{ClientOptions, HttpsClient, Proxies, Trust};
+use registrar_net::{ClientOptions, HttpsClient, LookupLimit, Proxies, Trust};
 use std::time::Duration;
 
 /// The CA certificates that the connections to AWS trust. The default is those of the system.
@@ -33,13 +33,14 @@ impl CaCertificates {
         // Both routes fit into one attempt, so that its error names the causes of both.
         let options = ClientOptions::new(self.trust(), ATTEMPT_TIMEOUT);
         let fallback = ProxyFallback::new(ClientOptions { connect_timeout: CONNECT_TIMEOUT, ..options });
-        let direct = direct_client(self.0);
-        ConnectionPool::new(move || fallback.behind(new_connections(&direct)))
+        let trial = direct_client(self.trust(), LookupLimit::Connect);
+        let direct = direct_client(self.0, LookupLimit::Request);
+        ConnectionPool::new(move || fallback.behind(new_connections(&direct), new_connections(&trial)))
     }
 
     /// Returns a pool of connections to DynamoDB that never use a proxy.
     pub(crate) fn pool(self) -> ConnectionPool {
-        let direct = direct_client(self.0);
+        let direct = direct_client(self.0, LookupLimit::Request);
         ConnectionPool::new(move || new_connections(&direct))
     }
 
@@ -54,9 +55,9 @@ impl CaCertificates {
 }
 
 /// Returns a client without a proxy. It limits only the time to connect, because the SDK limits each attempt.
-fn direct_client(trust: Trust) -> HttpsClient {
+fn direct_client(trust: Trust, lookup: LookupLimit) -> HttpsClient {
     let options = ClientOptions::new(trust, Duration::MAX);
-    HttpsClient::new(ClientOptions { proxies: Proxies::default(), connect_timeout: CONNECT_TIMEOUT, ..options })
+    HttpsClient::new(ClientOptions { proxies: Proxies::default(), connect_timeout: CONNECT_TIMEOUT, lookup, ..options })
 }
 
 fn new_connections(client: &HttpsClient) -> SharedHttpConnector {

@@ -38,8 +38,19 @@ pub struct ClientOptions {
     /// The time limit for connecting. If it is shorter than `timeout`, a request that was never sent can be told from
     /// one whose response was lost.
     pub connect_timeout: Duration,
+    /// Whether the lookup of a server's name counts towards `connect_timeout`.
+    pub lookup: LookupLimit,
     /// The most bytes in the body of a response.
     pub max_bytes: usize,
+}
+
+/// The time limit that covers the lookup of a server's name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LookupLimit {
+    /// The lookup and the connection share the limit for connecting.
+    Connect,
+    /// The lookup is limited only by the time of the whole request.
+    Request,
 }
 
 impl ClientOptions {
@@ -48,7 +59,15 @@ impl ClientOptions {
     pub fn new(trust: Trust, timeout: Duration) -> Self {
         let proxies = Proxies::from_environment();
         let connect_timeout = timeout / 2;
-        Self { trust, client_certificate: None, proxies, timeout, connect_timeout, max_bytes: 256 << 20 }
+        Self {
+            trust,
+            client_certificate: None,
+            proxies,
+            timeout,
+            connect_timeout,
+            lookup: LookupLimit::Connect,
+            max_bytes: 256 << 20,
+        }
     }
 }
 
@@ -90,7 +109,7 @@ impl HttpsClient {
     /// Creates a client. It opens no connection and reads no CA certificates yet.
     pub fn new(options: ClientOptions) -> Self {
         let tls = LazyTls::new(options.trust, options.client_certificate);
-        let connector = Arc::new(Connector::new(options.proxies, tls, options.connect_timeout));
+        let connector = Arc::new(Connector::new(options.proxies, tls, options.connect_timeout, options.lookup));
         let pool = new_pool(&connector);
         Self {
             pool,

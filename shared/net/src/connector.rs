@@ -1,6 +1,7 @@
 //! Opens a connection to a server, directly or through a proxy, and starts TLS on it if the URL asks for that. The
 //! handshakes of CONNECT and SOCKS are those of `hyper-util`.
 
+use crate::LookupLimit;
 use crate::error::{BadCertificate, certificate_error};
 use crate::proxy::{Proxies, Proxy, is_https, port_of};
 use crate::stream::Stream;
@@ -31,11 +32,12 @@ pub(crate) struct Connector {
     pub(crate) tls: LazyTls,
     fallback: Option<LazyTls>,
     timeout: Duration,
+    lookup: LookupLimit,
 }
 
 impl Connector {
-    pub(crate) fn new(proxies: Proxies, tls: LazyTls, timeout: Duration) -> Self {
-        Self { proxies, fallback: tls.fallback(), tls, timeout }
+    pub(crate) fn new(proxies: Proxies, tls: LazyTls, timeout: Duration, lookup: LookupLimit) -> Self {
+        Self { proxies, fallback: tls.fallback(), tls, timeout, lookup }
     }
 
     async fn connect(&self, url: &Uri) -> Result<Stream, BoxError> {
@@ -69,7 +71,11 @@ impl Connector {
         tcp.set_connect_timeout(Some(self.timeout));
 
         // That limit is shared among the server's addresses, and leaves out the lookup of its name.
-        let connected = tokio::time::timeout(self.timeout.saturating_add(GRACE), tcp.oneshot(with_port(url)?)).await;
+        let connecting = tcp.oneshot(with_port(url)?);
+        if self.lookup == LookupLimit::Request {
+            return Ok(Stream::new(connecting.await?));
+        }
+        let connected = tokio::time::timeout(self.timeout.saturating_add(GRACE), connecting).await;
         let too_late =
             || io::Error::new(io::ErrorKind::TimedOut, format!("no address and connection in {:?}", self.timeout));
         Ok(Stream::new(connected.map_err(|_| too_late())??))

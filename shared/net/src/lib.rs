@@ -15,7 +15,7 @@ mod stream;
 mod trust;
 
 pub use aws_endpoint::AwsEndpoint;
-pub use client::{ClientOptions, HttpsClient, ResponseProgress, ViaProxy};
+pub use client::{ClientOptions, HttpsClient, LookupLimit, ResponseProgress, ViaProxy};
 pub use error::{Cause, NoResponse, Symptom, certificate_error, with_causes};
 pub use proxy::Proxies;
 pub use retry_after::retry_after;

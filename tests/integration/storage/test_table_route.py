@@ -1,5 +1,8 @@
 """`--table` behind a proxy: the table is reached directly if that works, and the source of credentials through the proxy."""
 import socket
+import subprocess
+import sys
+from pathlib import Path
 
 import pytest
 
@@ -48,6 +51,17 @@ def test_the_first_key_is_made_through_the_proxy(network, registrar, request, bl
         done = registrar(*command, *network.flags(address), env=network.env)
         assert done.returncode == 0 and done.stderr.count(NOTICE) == 1 and "cr%40et" not in done.stderr, done
     assert done.stdout.startswith("rk_") and set(network.proxy.seen) == {f"CONNECT {address}"}
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="left out: the lookup is delayed with LD_PRELOAD")
+def test_a_slow_name_lookup_is_given_up_only_for_a_proxy(network, dynamodb, registrar, tmp_path):
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", tmp_path / "slow.so", Path(__file__).with_name("slow_lookup.c"), "-ldl"], check=True)
+    slow, command = {"LD_PRELOAD": str(tmp_path / "slow.so")}, ("keys", "create", "--principal", "admin", "--table", network.table, "--endpoint")
+
+    done = registrar(*command, dynamodb.replace("127.0.0.1", "localhost"), env=slow)
+    assert done.returncode == 0, done
+    done = registrar(*command, network.front.url.replace("127.0.0.1", "localhost"), env=network.env | slow)
+    assert network.proxy.seen, done
 
 
 def test_a_server_keeps_the_proxy_when_its_connections_are_replaced(network, serve, silent, tmp_path):
