@@ -21,6 +21,8 @@ pub struct Registry {
     /// normalized form too, before it knows its own configuration. If that form is needed and was not read, it costs a
     /// further round trip.
     pub(crate) normalizes: Arc<AtomicBool>,
+    /// Where the live versions of a subject begin, as the last undelete has found it.
+    pub(crate) lowest_live: Arc<crate::registering::LowestLive>,
     /// The locks that make the writers of one subject take turns in this process. They only avoid conflicts and
     /// retries, and no response depends on them.
     pub(crate) locks: SubjectLocks,
@@ -56,6 +58,7 @@ impl Registry {
             schemas: Arc::new(SchemaCache::new(settings.schema_cache_bytes - body_bytes)),
             settings: Arc::new(settings),
             normalizes: Arc::default(),
+            lowest_live: Arc::default(),
             locks: SubjectLocks::default(),
             follows_aliases: true,
             scheduler: None,

@@ -12,6 +12,7 @@ mod encryption;
 mod existing_version;
 mod forced;
 mod losses;
+mod neighbours;
 mod pending;
 mod prepared_schema;
 mod reads;
@@ -21,6 +22,8 @@ mod restrictions;
 mod retry_state;
 mod tag_version;
 mod undelete;
+
+pub(crate) use neighbours::LowestLive;
 mod validate;
 
 pub use pending::{PendingSchema, PendingWrites};

@@ -1,6 +1,7 @@
 //! Undeletes a soft-deleted version (`docs/guides/versions.md`). It keeps its number, id and state, and is
 //! checked like a registration: against the mode, its references and the live versions.
 
+use super::neighbours::Neighbours;
 use super::prepared_schema::stored_references;
 use super::retry_state::RetryState;
 use crate::protocol::SubjectState;
@@ -11,6 +12,14 @@ use crate::{DeniedOperation, Registry, RegistryError, SchemaRequest, StatedVersi
 use registrar_formats::Strictness;
 use registrar_model::{ChangeKind, Subject, Version, VersionSpec};
 use registrar_store::{Effect, Intent, IntentId, ReferenceTarget, Undelete, VersionRow, undelete_version};
+
+/// What the checks of an undelete have found.
+struct CheckedUndelete {
+    /// The versions that the undeleted one refers to, which must stay as they are until the commit.
+    targets: Vec<ReferenceTarget>,
+    /// Whether all lower versions are known to be soft-deleted or disabled.
+    is_lowest: bool,
+}
 
 impl Registry {
     /// Undeletes a version, also one that was deleted with its whole subject. If it is live, nothing is written,
@@ -46,27 +55,29 @@ impl Registry {
             return Ok(StatedVersion::of(subject, &row));
         }
         let row = self.with_content(subject.context(), row).await?;
-        let targets = match self.check_undelete(&state, &row, force).await {
+        let CheckedUndelete { targets, is_lowest } = match self.check_undelete(&state, &row, force).await {
             Err(Abort::Failed(refusal)) if !matches!(refusal, RegistryError::Store(_)) => {
                 self.confirm_unchanged(&state).await?;
                 return Err(refusal.into());
             }
-            targets => targets?,
+            checked => checked?,
         };
         self.check_approval_of_return(subject)?;
         self.commit_undelete(&state, &row, &targets, force, retry_state).await?;
+        if is_lowest {
+            self.lowest_live.record(&state, version);
+        }
         Ok(StatedVersion::of(subject, &row))
     }
 
     /// Checks a soft-deleted version as if it were registered again: the mode, its references, the content rules and,
-    /// without `force`, its compatibility with the live versions. Returns the versions that it refers to, which must
-    /// stay as they are until the commit.
+    /// without `force`, its compatibility with the live versions.
     async fn check_undelete(
         &self,
         state: &SubjectState,
         row: &VersionRow,
         force: bool,
-    ) -> Result<Vec<ReferenceTarget>, Abort> {
+    ) -> Result<CheckedUndelete, Abort> {
         if state.mode().is_read_only() {
             return Err(DeniedOperation::ReadOnly(Some(state.subject.clone())).into());
         }
@@ -91,10 +102,13 @@ impl Registry {
 
         Box::pin(self.check_undeleted(state, &incoming)).await?;
         incoming.check_target_states(state)?;
-        if !is_import && !force {
-            self.check_among_live(state, &incoming, row.version).await?;
+        if is_import || force {
+            return Ok(CheckedUndelete { targets, is_lowest: false });
         }
-        Ok(targets)
+        let neighbours = self.neighbours(state, row.version).await?;
+        let is_lowest = neighbours.is_lowest;
+        self.check_among_live(state, &incoming, neighbours).await?;
+        Ok(CheckedUndelete { targets, is_lowest })
     }
 
     /// Checks that a version to undelete is compatible with the older live versions, and that the newer live versions
@@ -103,12 +117,11 @@ impl Registry {
         &self,
         state: &SubjectState,
         incoming: &IncomingSchema,
-        version: Version,
+        Neighbours { below, above, .. }: Neighbours,
     ) -> Result<(), Abort> {
         let subject = &state.subject;
         let config = state.effective(&self.settings);
         let candidate = incoming.parse(Strictness::Existing)?;
-        let (below, above) = self.rows_at(state, false).await?.into_iter().partition(|row| row.version < version);
         let mut conflict = self.incompatibilities(subject, &candidate, below, &config).await?;
         if conflict.messages.is_empty() {
             conflict = self.incompatibilities_of_later(subject, &candidate, above, &config).await?;

@@ -10,7 +10,7 @@ use crate::table::Range;
 use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{SchemaId, Sha256Hash, Subject, Version};
 
-/// How many versions a search downwards from a version reads at first. Mostly the first of them is the wanted one.
+/// How many versions a search from a version reads at first. Mostly the first of them is the wanted one.
 const FIRST_ROWS: usize = 10;
 
 impl FetchedItems {
@@ -55,31 +55,60 @@ impl Store {
         items.first().map(VersionRow::decode).transpose()
     }
 
-    /// Returns the number of the subject's highest version below `version` that passes the test `wanted`. That takes
-    /// one small read if it is among the next ten versions.
+    /// Returns the number of the version that [`Self::nearest_below`] finds.
     pub async fn highest_below(
         &self,
         subject: &Subject,
         version: Version,
         wanted: impl Fn(&VersionRow) -> bool,
     ) -> Result<Option<Version>, StoreError> {
-        let below = Some(Key::Version(subject.clone(), version).sk());
-        let last = Range::last(subject_pk(subject), VERSION_PREFIX);
-        let mut range = Range { after: below, limit: Some(FIRST_ROWS), ..last };
+        Ok(self.nearest_below(subject, version, wanted).await?.map(|row| row.version))
+    }
+
+    /// Returns the subject's highest version below `version` that passes the test `wanted`. That takes one small read if
+    /// it is among the next ten versions.
+    pub async fn nearest_below(
+        &self,
+        subject: &Subject,
+        version: Version,
+        wanted: impl Fn(&VersionRow) -> bool,
+    ) -> Result<Option<VersionRow>, StoreError> {
+        self.nearest(subject, version, Range::last(subject_pk(subject), VERSION_PREFIX), wanted).await
+    }
+
+    /// Returns the subject's lowest version above `version` that passes the test `wanted`, like [`Self::nearest_below`].
+    pub async fn nearest_above(
+        &self,
+        subject: &Subject,
+        version: Version,
+        wanted: impl Fn(&VersionRow) -> bool,
+    ) -> Result<Option<VersionRow>, StoreError> {
+        self.nearest(subject, version, Range::all(subject_pk(subject), VERSION_PREFIX), wanted).await
+    }
+
+    /// Returns the first version after `version`, in the direction of `versions`, that passes the test `wanted`.
+    async fn nearest(
+        &self,
+        subject: &Subject,
+        version: Version,
+        versions: Range,
+        wanted: impl Fn(&VersionRow) -> bool,
+    ) -> Result<Option<VersionRow>, StoreError> {
+        let after = |version| Some(Key::Version(subject.clone(), version).sk());
+        let mut range = Range { after: after(version), limit: Some(FIRST_ROWS), ..versions };
         loop {
             let items = self.query(range.clone()).await?;
-            let rows = items.iter().map(VersionRow::decode).collect::<Result<Vec<_>, _>>()?;
-            if let Some(row) = rows.iter().find(|row| wanted(row)) {
-                return Ok(Some(row.version));
+            for item in &items {
+                let row = VersionRow::decode(item)?;
+                if wanted(&row) {
+                    return Ok(Some(row));
+                }
+                range.after = after(row.version);
             }
 
-            let is_full_page = range.limit.is_some_and(|limit| rows.len() >= limit);
-            if !is_full_page {
+            if range.limit.take().is_none_or(|limit| items.len() < limit) {
                 return Ok(None);
             }
-            let Some(lowest) = rows.last() else { return Ok(None) };
-            range.after = Some(Key::Version(subject.clone(), lowest.version).sk());
-            range.limit = None;
         }
     }
 
