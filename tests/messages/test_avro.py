@@ -241,6 +241,26 @@ def test_a_reader_gets_what_fastavro_resolves(registry, tmp_path):
     assert "missing, at /new" in registry.refusal("decode", "--reader", f"id:{strict}", input=f"00{writer_id:08x}{payloads[0].hex()}")
 
 
+def test_crossing_aliases_are_read_as_in_java(registry):
+    """The expected values are those of Java's `GenericDatumReader`."""
+    writer = record(a="int", b="int")
+    a, b = ("int", {"aliases": ["b"]}), ("int", {"aliases": ["a"]})
+    writer_id, payload = registry.add(writer), written(writer, {"a": 1, "b": 2})
+    for reader, expected in [(record(a=a, b=b), {"a": 1, "b": 2}), (record(a=a, b="int"), {"a": 1, "b": 2}),
+                             (record(a=a, b=b, c=("int", {"default": 0})), {"a": 1, "b": 2, "c": 0}), (record(b=b, a=a), {"b": 1, "a": 2})]:
+        assert registry.decode_bare(writer_id, [payload], "--reader", f"id:{registry.add(reader)}") == [expected]
+    clash = registry.add(record(a=a, b="long"))
+    assert "stands for two" in registry.refusal("decode", "--reader", f"id:{clash}", input=f"00{writer_id:08x}{payload.hex()}")
+
+
+def test_a_uuid_in_a_fixed_type_has_its_usual_text(registry):
+    schema_id = registry.add(record(id=["null", {"type": "fixed", "name": "Id", "size": 16, "logicalType": "uuid"}]))
+    text, raw = "00010203-0405-0607-0809-0a0b0c0d0e0f", bytes(range(16))
+    assert registry.encode_bare(schema_id, [{"id": text}, {"id": raw.decode()}]) == [b"\x02" + raw] * 2
+    assert registry.decode_bare(schema_id, [b"\x02" + raw]) == [{"id": text}]
+    assert registry.decode_bare(schema_id, [b"\x02" + raw], "--avro-json", "standard") == [{"id": {"Id": raw.decode()}}]
+
+
 def test_a_reader_with_another_scale_is_refused(registry):
     one, other = (registry.add({"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": scale}) for scale in (2, 3))
     assert "scale or unit differs" in registry.refusal("decode", "--reader", f"id:{other}", input=f"00{one:08x}0201")

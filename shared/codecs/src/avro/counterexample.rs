@@ -11,6 +11,7 @@ use crate::text::Json;
 use crate::{AvroJson, Frame, JsonOptions, example};
 use registrar_formats::Budget;
 use registrar_formats::review::{Cause, Step};
+use std::sync::OnceLock;
 
 impl AvroCodec {
     /// Returns a small message of this schema that shows the effect of the schema change `cause`: `reader` fails on the
@@ -29,8 +30,7 @@ impl AvroCodec {
         let message = printed(|out| self.decode(frame, None, options, out)).ok()?;
 
         // Read it as other libraries do, which ignore the writer's scale and unit.
-        let writer =
-            Self { plan: without_logical_types(CompiledSchema::new(&writer_schema).ok()?), resolved: String::new() };
+        let writer = Self::of_plan(without_logical_types(CompiledSchema::new(&writer_schema).ok()?));
         let read_with = |reader: &Self| printed(|out| writer.decode(frame, Some(reader), options, out));
         let mut reading = read_with(reader);
         if reading.is_err() {
@@ -56,10 +56,15 @@ impl AvroCodec {
         for one in &mut plan.types {
             if let TypeKind::Record(record) = &mut one.shape {
                 record.fields.retain(|field| dotted_name.split('.').any(|name| name == field.name));
+                record.fields.iter_mut().for_each(|field| field.claimed_by = None);
                 record.positions = record.fields.iter().map(|field| field.name.clone()).zip(0..).collect();
             }
         }
-        Some(Self { plan, resolved: String::new() })
+        Some(Self::of_plan(plan))
+    }
+
+    fn of_plan(plan: CompiledSchema) -> Self {
+        Self { plan, resolved: String::new(), skeleton: OnceLock::new() }
     }
 }
 

@@ -9,6 +9,7 @@ use crate::error::{CodecError, Result};
 use crate::limits::ValueCounter;
 use crate::options::{AvroJson, JsonOptions};
 use crate::text::print;
+use registrar_model::Guid;
 
 pub(super) struct Decoder<'a> {
     pub(super) plan: &'a CompiledSchema,
@@ -30,6 +31,10 @@ impl Decoder<'_> {
             TypeKind::Record(record) => self.record(record, depth + 1),
             TypeKind::Array(item) => self.array(*item, depth + 1),
             TypeKind::Map(item) => self.map(*item, depth + 1),
+            _ if self.plan.types[of].is_uuid && !self.is_standard() => {
+                let uuid = Guid(array(&mut self.rest)?);
+                self.string(&uuid.to_string())
+            }
             scalar => self.scalar(scalar),
         }
     }

@@ -8,6 +8,7 @@ use crate::error::{Cause, CodecError, Result};
 use crate::limits::ValueCounter;
 use crate::options::AvroJson;
 use crate::text::{Digits, Json, Member, nearest};
+use registrar_model::Guid;
 use std::collections::BTreeMap;
 
 /// Searching this many union branches or record fields counts as one value towards `MAX_VALUES`, the limit on the
@@ -147,6 +148,13 @@ impl<'a> Encoder<'a> {
     fn bytes_of_string(&mut self, avro_type: &Type, fixed_size: Option<usize>, value: &Json<'_>) -> Result<Vec<u8>> {
         let wrong_value = || value.is_not(&avro_type.name);
         let text = value.as_str().ok_or_else(wrong_value)?;
+
+        if avro_type.is_uuid
+            && matches!(self.form, JsonForm::Unchosen | JsonForm::Plain)
+            && let Some(Guid(bytes)) = Guid::parse(text)
+        {
+            return Ok(bytes.to_vec());
+        }
 
         // Java fills a short default up with zeros.
         if self.form == JsonForm::Default

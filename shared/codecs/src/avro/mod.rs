@@ -22,6 +22,7 @@ use plan::{CompiledSchema, TypeKind};
 use resolve::Resolver;
 use serde_json::Value;
 use std::borrow::Cow;
+use std::sync::OnceLock;
 
 /// The size limit for a schema after every type name has been expanded to its full name. It is above the usual limit,
 /// because a long namespace is repeated at each use of a type.
@@ -32,6 +33,8 @@ pub(crate) struct AvroCodec {
     /// The text of the schema, with its references inlined and only full names. Examples are made from it, and equal
     /// texts show that a writer and a reader have the same schema.
     resolved: String,
+    /// The schema without the names of its fields, its aliases and its documentation. It is made when it is needed.
+    skeleton: OnceLock<Value>,
 }
 
 impl AvroCodec {
@@ -42,7 +45,11 @@ impl AvroCodec {
                 "with full names it has more than {MAX_RESOLVED_BYTES} bytes"
             )));
         }
-        Ok(Self { plan: CompiledSchema::new(&schema_json(resolved)?)?, resolved: resolved.to_owned() })
+        Ok(Self {
+            plan: CompiledSchema::new(&schema_json(resolved)?)?,
+            resolved: resolved.to_owned(),
+            skeleton: OnceLock::new(),
+        })
     }
 
     /// Makes an example value of the schema, and returns what `accept` makes of it. If either step fails, it tries
@@ -56,6 +63,15 @@ impl AvroCodec {
                 accept(definitions.example(budget, true)?)
             }
             found => found,
+        })
+    }
+
+    fn skeleton(&self) -> &Value {
+        self.skeleton.get_or_init(|| {
+            // The codec of a counterexample has no text.
+            let mut json = schema_json(&self.resolved).unwrap_or_default();
+            strip_names(&mut json);
+            json
         })
     }
 
@@ -111,6 +127,7 @@ impl AvroCodec {
         }
         if let Some(reader) = reader {
             let mut resolver = Resolver::new(&self.plan, &reader.plan, &datum);
+            resolver.is_same_but_for_names = reader.plan.has_crossing_aliases && self.skeleton() == reader.skeleton();
             let mut resolved = Vec::new();
             let read = resolver.value(self.plan.root, reader.plan.root, &mut resolved, 0);
             finished(read, &datum, resolver.rest)?;
@@ -130,6 +147,24 @@ impl AvroCodec {
         let plan = &reader.unwrap_or(self).plan;
         let mut decoder = Decoder { plan, options, rest: &datum, out, tally: ValueCounter::default() };
         finished(decoder.value(plan.root, 0), &datum, decoder.rest)
+    }
+}
+
+/// Removes the names of the fields from a schema, and all that Java ignores when it compares two schemas.
+fn strip_names(schema: &mut Value) {
+    match schema {
+        Value::Array(branches) => branches.iter_mut().for_each(strip_names),
+        Value::Object(members) => {
+            members
+                .retain(|name, value| name != "doc" && name != "aliases" && (name != "order" || value != "ascending"));
+            for field in members.get_mut("fields").and_then(Value::as_array_mut).into_iter().flatten() {
+                field["name"] = Value::Null;
+            }
+            let inner =
+                members.iter_mut().filter(|(name, _)| ["type", "items", "values", "fields"].contains(&name.as_str()));
+            inner.for_each(|(_, inner)| strip_names(inner));
+        }
+        _ => {}
     }
 }
 

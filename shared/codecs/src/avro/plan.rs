@@ -16,6 +16,8 @@ pub(super) struct CompiledSchema {
     pub(super) types: Vec<Type>,
     pub(super) root: TypeId,
     pub(super) has_decimals: bool,
+    /// Whether a field has the name of another field of its record as an alias.
+    pub(super) has_crossing_aliases: bool,
 }
 
 pub(super) struct Type {
@@ -26,6 +28,8 @@ pub(super) struct Type {
     pub(super) label: Box<[u8]>,
     pub(super) aliases: Vec<String>,
     pub(super) shape: TypeKind,
+    /// Whether the type is a `fixed` of 16 bytes with the logical type `uuid`.
+    pub(super) is_uuid: bool,
 }
 
 pub(super) enum TypeKind {
@@ -63,6 +67,8 @@ pub(super) struct Field {
     pub(super) aliases: Vec<String>,
     pub(super) of: TypeId,
     pub(super) default: Option<Json<'static>>,
+    /// The position of the other field that has this field's name as an alias.
+    pub(super) claimed_by: Option<usize>,
 }
 
 pub(super) struct Union {
@@ -90,7 +96,13 @@ struct Builder<'a> {
 
 impl<'a> Builder<'a> {
     fn push(&mut self, name: &str, shape: TypeKind) -> TypeId {
-        self.plan.types.push(Type { name: name.to_owned(), label: print::label(name), aliases: Vec::new(), shape });
+        self.plan.types.push(Type {
+            name: name.to_owned(),
+            label: print::label(name),
+            aliases: Vec::new(),
+            shape,
+            is_uuid: false,
+        });
         self.plan.types.len() - 1
     }
 
@@ -142,6 +154,7 @@ impl<'a> Builder<'a> {
             _ => alias,
         };
         self.plan.types[id].aliases = texts(&json["aliases"])?.into_iter().map(full).collect();
+        self.plan.types[id].is_uuid = kind == "fixed" && json["size"] == 16 && json["logicalType"] == "uuid";
         self.plan.types[id].shape = match kind {
             "fixed" => {
                 let size = json["size"].as_u64().and_then(|size| size.try_into().ok());
@@ -167,10 +180,20 @@ impl<'a> Builder<'a> {
                 aliases: texts(&json["aliases"])?,
                 of: self.add(&json["type"])?,
                 default: json.get("default").map(Json::of),
+                claimed_by: None,
             })
         };
-        let fields: Vec<_> = json["fields"].as_array().into_iter().flatten().map(field).collect::<Result<_>>()?;
-        let positions = fields.iter().map(|field| field.name.clone()).zip(0..).collect();
+        let mut fields: Vec<_> = json["fields"].as_array().into_iter().flatten().map(field).collect::<Result<_>>()?;
+        let positions: HashMap<_, _> = fields.iter().map(|field| field.name.clone()).zip(0..).collect();
+
+        let aliases =
+            fields.iter().enumerate().flat_map(|(index, field)| field.aliases.iter().map(move |alias| (index, alias)));
+        let claims: Vec<(usize, usize)> =
+            aliases.filter_map(|(index, alias)| Some((index, *positions.get(alias)?))).collect();
+        for (claimant, claimed) in claims.into_iter().filter(|(claimant, claimed)| claimant != claimed) {
+            fields[claimed].claimed_by = Some(claimant);
+            self.plan.has_crossing_aliases = true;
+        }
         Ok(Record { name_bytes: fields.iter().map(|field| field.name.len()).sum(), fields, positions })
     }
 }

@@ -17,11 +17,21 @@ pub(super) struct Resolver<'a> {
     tally: ValueCounter,
     /// Encodes the defaults of the reader's fields that the writer lacks. All defaults share one limit on values.
     defaults: Encoder<'a>,
+    /// Whether the two schemas differ at most in the names of fields, in aliases and in documentation. It is only set
+    /// if the reader has crossing aliases.
+    pub(super) is_same_but_for_names: bool,
 }
 
 impl<'a> Resolver<'a> {
     pub(super) fn new(writer: &'a CompiledSchema, reader: &'a CompiledSchema, rest: &'a [u8]) -> Self {
-        Self { writer, reader, rest, tally: ValueCounter::default(), defaults: Encoder::new(reader, None) }
+        Self {
+            writer,
+            reader,
+            rest,
+            tally: ValueCounter::default(),
+            defaults: Encoder::new(reader, None),
+            is_same_but_for_names: false,
+        }
     }
 
     pub(super) fn value(&mut self, from: TypeId, to: TypeId, out: &mut Vec<u8>, depth: usize) -> Result<()> {
@@ -90,18 +100,40 @@ impl<'a> Resolver<'a> {
         Ok(())
     }
 
-    /// Reads a record in the `writer`'s schema, and appends it to `out` in the `reader`'s. Fields that the reader lacks
-    /// are skipped, and fields that the writer lacks get their default.
-    fn record(&mut self, writer: &Record, reader: &Record, out: &mut Vec<u8>, depth: usize) -> Result<()> {
-        // As in Java's reader, an alias renames the writer's field before the names are matched.
-        let mut reader_indexes: Vec<_> =
+    /// Returns, for each field of the writer's record, the index of the reader's field that gets its value.
+    ///
+    /// Java's reader renames the writer's fields by the aliases twice, each time unless the schemas are equal by then.
+    /// So two fields that have each other's name as an alias usually keep their values.
+    fn reader_indexes(&mut self, writer: &Record, reader: &Record) -> Result<Vec<Option<usize>>> {
+        let is_same_but_for_names = self.is_same_but_for_names;
+        let is_equal = |indexes: &[Option<usize>]| {
+            is_same_but_for_names && indexes.iter().enumerate().all(|(position, index)| *index == Some(position))
+        };
+
+        let mut indexes: Vec<_> =
             writer.fields.iter().map(|field| reader.positions.get(&field.name).copied()).collect();
+        if is_equal(&indexes) {
+            return Ok(indexes);
+        }
         for (index, field) in reader.fields.iter().enumerate() {
             self.tally.add(field.aliases.len() / NAMES_PER_VALUE)?;
             for writer_index in field.aliases.iter().filter_map(|alias| writer.positions.get(alias)) {
-                reader_indexes[*writer_index] = Some(index);
+                indexes[*writer_index] = Some(index);
             }
         }
+
+        if self.reader.has_crossing_aliases && !is_equal(&indexes) {
+            for index in indexes.iter_mut().flatten() {
+                *index = reader.fields[*index].claimed_by.unwrap_or(*index);
+            }
+        }
+        Ok(indexes)
+    }
+
+    /// Reads a record in the `writer`'s schema, and appends it to `out` in the `reader`'s. Fields that the reader lacks
+    /// are skipped, and fields that the writer lacks get their default.
+    fn record(&mut self, writer: &Record, reader: &Record, out: &mut Vec<u8>, depth: usize) -> Result<()> {
+        let reader_indexes = self.reader_indexes(writer, reader)?;
 
         // The fields arrive in the writer's order, so each is buffered until all are read.
         let mut field_buffers = vec![None; reader.fields.len()];
