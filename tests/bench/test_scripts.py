@@ -1,6 +1,7 @@
 """The counts of the benchmarks: calls of the table, and instructions. No test here judges a time."""
 import pytest
 
+from runner.environment import is_long
 from runner.places import PROGRAMS
 from serve.process import binary
 
@@ -18,6 +19,10 @@ def test_the_cost_of_pages_in_a_company(script):
 
 def test_the_cost_of_access_control_at_full_size(rust_test):
     rust_test("registrar-faults/it", "--quiet", "--show-output", "--test-threads=1", "access_budget::", env={"REGISTRAR_LONG": "1"})
+
+
+def test_every_command_and_page_has_a_row_of_growth(script):
+    script("bench/scaling.py", *([] if is_long() else ["--shrink", "50"]))
 
 
 @pytest.mark.long
