@@ -21,7 +21,10 @@ jobs:
         with: { python-version: "3.11" }
       - uses: mamba-org/setup-micromamba@v3
       - run: python3 infra/manual/build.py
-      - uses: actions/upload-pages-artifact@v4
+        env:
+          # The page for a wrong address finds its styles and contents by this path. With a domain of your own, it is /.
+          MDBOOK_OUTPUT__HTML__SITE_URL: /${{ github.event.repository.name }}/
+      - uses: actions/upload-pages-artifact@v5
         with: { path: target/manual }
 
   publish:
@@ -36,4 +39,4 @@ jobs:
       url: ${{ steps.pages.outputs.page_url }}
     steps:
       - id: pages
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

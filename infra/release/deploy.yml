@@ -33,7 +33,7 @@ jobs:
           for file in *.zip template.yaml; do
             gh attestation verify "$file" --repo "$SOURCE" --source-ref "refs/tags/$TAG"
           done
-      - uses: aws-actions/configure-aws-credentials@v5
+      - uses: aws-actions/configure-aws-credentials@v6
         with:
           role-to-assume: ${{ vars.DEPLOY_ROLE_ARN }}
           aws-region: ${{ vars.AWS_REGION }}
