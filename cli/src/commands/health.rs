@@ -19,8 +19,14 @@ impl Health {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         // Every registry has this call, and it needs the storage and the credentials.
         let client = self.server.open().await?;
-        client.call(calls::subjects().with("limit", 1)).await?;
-        if let Some(problem) = write_problem(&client.respond(&calls::ready()).await?) {
+        let list = calls::subjects().with("limit", 1);
+        let response = client.respond(&list).await?;
+        client.read(&list, &response)?;
+
+        // Each response of a registrar has a request id. A server without one is not asked for a route that it lacks.
+        if response.headers().contains_key("x-request-id")
+            && let Some(problem) = write_problem(&client.respond(&calls::ready()).await?)
+        {
             return Err(ErrorKind::Unavailable.because(problem));
         }
         self.server.output.show(&json!({"healthy": true}), "healthy")
