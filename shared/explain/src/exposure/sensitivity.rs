@@ -160,6 +160,7 @@ impl Sensitivity<'_> {
                     UnappliedReason::NoRule
                 };
                 let reason = UnappliedReason::opt_out(&rule, self).unwrap_or(lack);
+                report.exposures.explained.extend(self.expected.namesake(&rule).filter(|own| own.disabled).cloned());
                 report.add(&format!("the rule {} of {owner}", rule_name(&rule)), &reason, field, true);
             }
         }

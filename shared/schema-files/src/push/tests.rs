@@ -114,6 +114,6 @@ async fn a_failed_write_names_its_step_and_the_plan_records_what_was_written() {
     let mut plan = plan(&registry, &project).await;
 
     let error = write(&registry, &project, &mut plan).await.unwrap_err();
-    assert!(matches!(error, PlanError::Step { subject, cause, .. } if subject == "Order" && cause.is_forbidden()));
+    assert!(matches!(error, PlanError { subject, cause, .. } if subject == "Order" && cause.is_forbidden()));
     assert_eq!(plan.steps().iter().map(|step| step.written.has_version()).collect::<Vec<_>>(), [true, false]);
 }
