@@ -29,15 +29,20 @@ pub(crate) fn cleared_or_refused(outcome: &Outcome, output: Output) -> Result<Cl
 /// status 3 unless all are approved.
 pub(crate) fn clear_exposures(exposures: &[Hazard], approvals: &Approvals, output: Output) -> Result<(), Failure> {
     let Some(id) = missing_approval(exposures, approvals) else {
-        exposures.iter().for_each(|exposure| note(&format!("warning: accepted: {}", exposure.message)));
+        for exposure in exposures {
+            note(&format!("warning: accepted: {}", exposure.message));
+        }
         return Ok(());
     };
 
     if matches!(output, Output::Json) {
         let finding = |exposure: &Hazard| json!({"kind": exposure.kind.name(), "path": exposure.name, "message": exposure.message});
-        output.show(&json!({"findings": Vec::from_iter(exposures.iter().map(finding)), "accept": id}), "")?;
+        let findings: Vec<_> = exposures.iter().map(finding).collect();
+        output.show(&json!({"findings": findings, "accept": id}), "")?;
     }
-    exposures.iter().for_each(|exposure| note(&exposure.message));
+    for exposure in exposures {
+        note(&exposure.message);
+    }
     note(&format!("If that is intended, repeat the command with --accept {id}"));
     Err(Exit::Finding.because("the change is refused; nothing is written"))
 }

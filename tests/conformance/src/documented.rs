@@ -11,10 +11,11 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 /// Members that only a whole server fills, mostly by its background work. `tests/integration` shows them.
-const OF_A_SERVER: [&str; 9] = [
+const OF_A_SERVER: [&str; 10] = [
     "DeadLetter.",
     "ExporterStatus.lag",
     "ExporterStatus.trace",
+    "Health.problem",
     "Refusals.alone",
     "SchemaUser.",
     "SubjectUsage.since",

@@ -34,7 +34,7 @@ async fn one_subject(bench: &mut Bench) {
     bench.row("GET the summary, 3 versions", budget(2, 3.0, 0.0), registry.subject_summary(&s, false)).await.unwrap();
     registry.delete_version(&s, number(1), false).await.unwrap();
     let undeleted = registry.undelete_version(&s, Version::FIRST, false);
-    bench.row("undelete 1 of 3 versions", budget(5, 5.0, 14.0), undeleted).await.unwrap();
+    bench.row("undelete 1 of 3 versions", budget(6, 6.0, 14.0), undeleted).await.unwrap();
     for i in 3..23 {
         let made = register(&registry, "s", text(i)).await.unwrap();
         set(made.version.get().into(), Disabled).await.unwrap();

@@ -9,6 +9,7 @@ mod pulled_rules;
 mod rule;
 mod rule_layers;
 mod rule_table;
+mod section;
 pub(crate) mod settings;
 pub(crate) mod toml_text;
 mod topics;
@@ -19,23 +20,22 @@ pub use globs::Glob;
 pub(crate) use pulled_rules::{PulledChecks, PulledRule, PulledRules};
 pub(crate) use rule::{NamingError, is_name_of, naming_keys};
 pub(crate) use rule_table::RuleTable;
+pub(crate) use section::LevelName;
 pub(crate) use topics::is_topic;
 
 use crate::files::tree::{FileTree, real_path, relative, unreadable, with_slashes, without_dots};
 use crate::project::versions::FileVersion;
-use accept::{AcceptList, Acceptance};
+use accept::AcceptList;
 use globs::{GlobIndex, RelativePath};
 use registrar_client::{ErrorKind, Failure};
 use registrar_explain::SettingPlace;
-use registrar_explain::exposure::RuleLayer;
-use registrar_model::{ContextName, Level, SchemaType, Subject};
+use registrar_model::{ContextName, SchemaType, Subject};
 use registrar_settings::declared;
-use rule::{RuleTarget, SubjectRule};
+use rule::RuleTarget;
 use rule_layers::ProjectRules;
-use serde::Deserialize;
-use serde_json::{Map, Value};
-use settings::{LintExemptions, PolicyName, Settings};
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use section::{Context, Section, merged};
+use settings::Settings;
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -43,48 +43,6 @@ use toml::Spanned;
 
 /// The name of a project's configuration file.
 pub const PROJECT_FILE: &str = "registrar.toml";
-
-/// The keys at the top level of `registrar.toml`, or those in the section of one environment.
-#[derive(Default, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-struct Section {
-    roots: Vec<PathBuf>,
-    include: Vec<PathBuf>,
-    exclude: Vec<Glob>,
-    context: Option<Context>,
-    level: Option<Spanned<LevelName>>,
-    policy: Option<Spanned<PolicyName>>,
-    #[serde(default)]
-    lint: LintExemptions,
-    normalize: Option<bool>,
-    inline: Option<bool>,
-    unwrap_type_lists: Option<bool>,
-    #[serde(deserialize_with = "contract::read_metadata")]
-    metadata: Option<Map<String, Value>>,
-    #[serde(deserialize_with = "contract::read_rules")]
-    rules: Option<Map<String, Value>>,
-    /// The rules and metadata of the top level and of the chosen environment, before they were merged. `None` without
-    /// an environment.
-    #[serde(skip)]
-    unmerged_layers: Option<Vec<RuleLayer>>,
-    /// The context that the chosen environment itself names.
-    #[serde(skip)]
-    chosen_context: Option<ContextName>,
-    /// How many of the `subjects` entries are those of the chosen environment. They come first.
-    #[serde(skip)]
-    environment_entries: usize,
-    subjects: Vec<SubjectRule>,
-    accept: Vec<Acceptance>,
-    environments: BTreeMap<String, Self>,
-}
-
-#[derive(Clone, Copy, Deserialize)]
-#[serde(try_from = "String")]
-pub(crate) struct LevelName(Level);
-
-#[derive(Deserialize)]
-#[serde(try_from = "String")]
-struct Context(ContextName);
 
 /// A loaded `registrar.toml`, with the chosen environment applied. It is empty if there is no such file.
 #[derive(Default)]
@@ -99,7 +57,7 @@ pub struct Project {
     text: String,
     environment: Option<String>,
     accept_list: OnceLock<Arc<AcceptList>>,
-    project_rules: OnceLock<Arc<ProjectRules>>,
+    rule_cache: OnceLock<Arc<ProjectRules>>,
     /// The patterns that the user has given with `--exclude` on the command line.
     excluded: Vec<Glob>,
     /// An index of the `exclude` patterns of `registrar.toml`, followed by those of the command line.
@@ -120,90 +78,6 @@ pub(crate) struct Names<'a> {
     /// lacks the number and the extension.
     pub(crate) path: &'a str,
     pub(crate) record: &'a dyn Fn() -> Option<String>,
-}
-
-impl TryFrom<String> for LevelName {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Self, String> {
-        Level::parse(&text.to_uppercase()).map(Self).ok_or_else(|| format!("{text} is not a compatibility level"))
-    }
-}
-
-impl TryFrom<String> for Context {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Self, String> {
-        ContextName::parse_lenient(&text).map(Self).ok_or_else(|| format!("{text} is not a valid context name"))
-    }
-}
-
-impl Section {
-    fn parse(text: &str) -> Result<Self, String> {
-        let mut section: Self = toml::from_str(text).map_err(|error| {
-            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-            let is_misplaced = text[before.len()..].starts_with("accept");
-            let advice = if is_misplaced { "; keep one list `accept`, above the first [table]" } else { "" };
-            format!("line {}: {}{advice}", before.matches('\n').count() + 1, error.message())
-        })?;
-
-        section.collect_accept_lists();
-        section.environments.values().chain([&section]).try_for_each(Self::check)?;
-        Ok(section)
-    }
-
-    /// Moves the `accept` entries of each rule up into its section. TOML puts a list that is appended to the file into
-    /// the last `[[subjects]]` rule.
-    fn collect_accept_lists(&mut self) {
-        for rule in &mut self.subjects {
-            self.accept.append(&mut rule.accept);
-        }
-        self.environments.values_mut().for_each(Self::collect_accept_lists);
-    }
-
-    /// Returns this section with `over`, the section of the environment `name`, applied on top. Where the environment
-    /// sets them, it replaces single values, `roots`, a list under `rules`, and the tags of a field path. It adds to
-    /// the other lists and tables, and its `[[subjects]]` entries are tried first.
-    fn overlaid(mut self, over: Self, name: &str) -> Self {
-        self.unmerged_layers = Some(self.layers_with(&over, name));
-        self.include.extend(over.include);
-        self.exclude.extend(over.exclude);
-        self.accept.extend(over.accept);
-        Self {
-            roots: if over.roots.is_empty() { self.roots } else { over.roots },
-            chosen_context: over.context.as_ref().map(|context| context.0.clone()),
-            environment_entries: over.subjects.len(),
-            context: over.context.or(self.context),
-            level: over.level.or(self.level),
-            policy: over.policy.or(self.policy),
-            lint: self.lint.and(Some(&over.lint)),
-            normalize: over.normalize.or(self.normalize),
-            inline: over.inline.or(self.inline),
-            unwrap_type_lists: over.unwrap_type_lists.or(self.unwrap_type_lists),
-            metadata: merged(self.metadata, over.metadata),
-            rules: merged(self.rules, over.rules),
-            subjects: over.subjects.into_iter().chain(self.subjects).collect(),
-            ..self
-        }
-    }
-
-    fn check(&self) -> Result<(), String> {
-        let check = |rule: &SubjectRule| {
-            rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files().glob))
-        };
-        self.subjects.iter().try_for_each(check)
-    }
-}
-
-fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) -> Option<Map<String, Value>> {
-    let Some(mut base) = base else { return over };
-    for (key, value) in over.into_iter().flatten() {
-        match (base.get_mut(&key), value) {
-            (Some(Value::Object(inner)), Value::Object(more)) => inner.extend(more),
-            (_, value) => drop(base.insert(key, value)),
-        }
-    }
-    Some(base)
 }
 
 /// Returns whether a file has only settings of `serve --config`, since people name that file `registrar.toml` too. A
@@ -557,7 +431,7 @@ impl Project {
             contracts: rule.map(|rule| rule.contracts.clone()).unwrap_or_default(),
             is_pulled: rule.is_some_and(|rule| !rule.subjects.is_empty()),
             rule_layers: self.rule_layers(target, root),
-            project_rules: Arc::clone(self.project_rules.get_or_init(|| self.project_rules().into())),
+            project_rules: Arc::clone(self.rule_cache.get_or_init(|| self.project_rules().into())),
             only_context: defaults.chosen_context.clone().filter(|_| !self.has_entry_of_environment(target, root)),
             has_strategy: rule.is_some_and(|rule| rule.strategy.is_some()),
         };

@@ -218,7 +218,9 @@ impl Settings {
         }
 
         let Some(metadata) = &mut self.metadata else { return };
-        for name in declared.metadata.iter().flat_map(|declared| &declared.sensitive).map(|name| name.as_str()) {
+        for name in
+            declared.metadata.iter().flat_map(|declared| &declared.sensitive).map(registrar_model::JavaString::as_str)
+        {
             let value = &latest["metadata"]["properties"][name];
             if value.is_string() && name != VERSION_PROPERTY {
                 let properties = metadata.entry("properties").or_insert_with(|| json!({}));

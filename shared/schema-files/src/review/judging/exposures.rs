@@ -1,19 +1,16 @@
-//! Gathers from the project and the registry all that makes a schema's fields sensitive, and asks `explain` which of
+//! Gathers from the project all that makes a schema's fields sensitive, and asks `explain` which of
 //! them are exposed.
 
-use super::subject_check::SubjectCheck;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use crate::review::history::contract::RuledSchema;
 use crate::review::history::subject_state::StoredVersion;
 use registrar_client::Failure;
 use registrar_client::view::{ConfigRules, Rules};
-use registrar_explain::exposure::{
-    EarlierContract, Exposures, ForeignRules, Role, Sensitivity, Surroundings, find_other_keks,
-};
+use registrar_explain::exposure::{EarlierContract, Exposures, ForeignRules, Role, Sensitivity, Surroundings};
 use registrar_explain::hazards::{Contract, Hazard, HazardKind, has_unselected_tag};
 use registrar_explain::judge::Problem;
-use registrar_model::{Reference, Subject};
+use registrar_model::Subject;
 
 /// The metadata and rules that a registry has for the subject of a schema.
 pub(crate) struct RegistryRules {
@@ -132,81 +129,5 @@ impl SchemaRules<'_> {
                 ..Exposures::default()
             }
         }))
-    }
-}
-
-impl SubjectCheck<'_> {
-    /// Returns the exposures of `new`, which follows the version `old`.
-    pub(super) async fn find_exposures(
-        &self,
-        new: &LinkedSchema,
-        old: Option<RuledSchema<'_>>,
-        in_registry: &RegistryRules,
-    ) -> Result<Exposures, Failure> {
-        let RegistryRules { config, expected, .. } = in_registry;
-        let role = self.neighbourhood.role.unwrap_or_else(|| self.settings.role(&self.state.asked));
-        if role == Role::OnlyImported {
-            return Ok(Exposures::default());
-        }
-
-        let surroundings = Box::pin(self.read_surroundings(new, old.is_none(), expected)).await?;
-        let mut rules = SchemaRules { schema: new, settings: &self.settings, role, config, expected, surroundings };
-        rules.add_foreign(&self.neighbourhood.imports);
-        rules.add_project();
-
-        // Without a live version or an encryption, the versions are known only if the change concerns them.
-        let versions = if old.is_none_or(|old| old.rules.has_encryption()) {
-            Some(self.state.versions(self.client, self.state.level(&self.settings)).await?)
-        } else {
-            self.state.known_versions()
-        };
-        let own = versions
-            .iter()
-            .flat_map(|versions| &versions.read)
-            .map(|version| (version.schema.own.label.clone(), version.ruled()));
-        let left = self
-            .neighbourhood
-            .left
-            .iter()
-            .map(|(subject, latest)| (format!("the former subject {subject}"), latest.ruled()));
-        let earlier: Vec<_> = own.chain(left).collect();
-        let mut exposures = rules.find_added(old, &earlier)?;
-        exposures.denied_scopes = rules.surroundings.denied_scopes;
-
-        if let Some((label, why)) = versions.and_then(|versions| versions.left_out.as_ref())
-            && earlier.iter().any(|(_, version)| version.rules.has_encryption())
-        {
-            let message =
-                format!("It is not known whether a field returns that {label} or an older version encrypts: {why}");
-            exposures.added.push(Hazard::of_schema(HazardKind::EncryptionUnchecked, message));
-        }
-        if self.settings.is_pulled && self.settings.rules.is_some() {
-            let inherited = config.inherited_after(None);
-            exposures.added.extend(find_other_keks(
-                expected,
-                &Vec::from_iter(old.map(|old| old.rules).into_iter().chain([&inherited])),
-            ));
-        }
-        Ok(exposures)
-    }
-
-    async fn read_surroundings(
-        &self,
-        new: &LinkedSchema,
-        is_first: bool,
-        expected: &Rules,
-    ) -> Result<Surroundings, Failure> {
-        let subject = Subject::parse(&self.state.name());
-        let mut surroundings = Surroundings::default();
-        if has_unselected_tag_in(new, expected) {
-            surroundings.read_scopes(self.client, subject.context()).await?;
-        }
-        let references: Vec<_> = new.registered.iter().cloned().map(Reference::from).collect();
-        surroundings.read_imports(self.client, &subject, &references).await?;
-        surroundings.read_keks(self.client, expected).await?;
-        if is_first {
-            surroundings.read_namesake(self.client, &subject).await?;
-        }
-        Ok(surroundings)
     }
 }

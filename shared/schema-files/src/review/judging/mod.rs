@@ -11,6 +11,7 @@ pub(crate) mod logical_types;
 mod offline;
 pub(crate) mod opinion;
 pub(super) mod references;
+mod registry_exposures;
 pub(crate) mod request;
 pub(crate) mod review;
 pub(super) mod standing_exposures;
