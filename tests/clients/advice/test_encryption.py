@@ -20,6 +20,7 @@ from clients.advice.rollout import (
     settings_in,
     tagged,
 )
+from support.approving import approved
 from support.schema_trees import write
 
 
@@ -113,7 +114,7 @@ def test_a_java_class_from_before_the_tag_writes_plain_text(project, advice, enc
 @pytest.mark.parametrize("command", [["delete"], ["state", "--set", "disabled"]], ids=["delete", "disable"])
 def test_withdrawing_the_encrypting_version_ends_encryption_as_announced(project, advice, command):
     producer = PythonAvro(project.folder)
-    warning = project.run(*command, SUBJECT, "--version", "3")
+    refusal = approved(project.attempt, *command, SUBJECT, "--version", "3")
 
     assert project.fate(project.produce(producer, LATEST), producer, is_secret=True) == "plain text"
-    assert "plain text" in warning
+    assert "plain text" in refusal

@@ -8,6 +8,7 @@ import pytest
 
 from serve.stub import Response, forward
 from support.advice_following import follow, paste
+from support.approving import approved
 from support.registry import Registry
 from support.schema_trees import closed, record, said, write
 
@@ -54,7 +55,10 @@ def test_a_setting_of_the_project_is_changed_there(online, tmp_path, place, step
     said(online("push"))
     write(tmp_path, {"a.json": {"type": "object", "properties": {"note": {"type": "string"}}}})
     follow(json.loads(online("push", "--output=json").stdout)["plan"][0]["steps"][step], tmp_path)
-    said(online("push"))
+    if step == 0:
+        said(online("push"))
+    else:
+        assert "WEAKER_LEVEL" in approved(online, "push")
 
 
 def test_a_command_that_the_caller_may_not_run_names_who_may(serve, registrar, tmp_path):

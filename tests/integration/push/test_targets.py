@@ -62,8 +62,9 @@ def test_a_push_changes_only_what_its_dry_run_named_and_weakens_nothing(online, 
         planned = online("push", "--env", name, "--dry-run", "--output=json")
         named = {one["subject"] for one in json.loads(planned.stdout)["plan"] if one["action"] in ("create", "update") or one["level"]}
         before, rival = state_of(registry), {}
+        contested = sorted(named & set(before))
 
-        def overtake(subjects=sorted(named & set(before)), rival=rival, step=step):
+        def overtake(subjects=contested, rival=rival, step=step):
             for subject in subjects[:1]:
                 latest = registry.get(f"/subjects/{quoted(subject)}/versions/latest")
                 registry.register(subject, with_field(latest["schema"], f"rival{step}"), references=latest.get("references", []))
