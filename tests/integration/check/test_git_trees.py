@@ -1,9 +1,11 @@
 """`check --git` and `init` know the subjects that `push` uses, through changed configurations, links and submodules."""
+import json
 import os
 import shutil
 
 import pytest
 
+from support.approving import approved
 from support.schema_trees import MONEY, SHOP, closed, commit, git, protoc, record, said, write
 
 OLD, NEW = record("shop.Order", id="long"), record("shop.Order", id="string")
@@ -29,8 +31,6 @@ CHANGES = {
     "an excluded predecessor": ({"a.json": FIRST, TOML: rule("*.json")}, {"b.json": REWRITTEN, TOML: 'exclude = ["a.json"]\n' + rule("*.json")}, 3),
     "a broken import": ({"s/b.proto": BILL, "deps/acme/money.proto": MONEY, TOML: 'roots = ["s"]\ninclude = ["deps"]'},
                         {"deps/acme/money.proto": BROKEN_MONEY}, 3),
-    "an extended import": ({"s/b.proto": BILL, "deps/acme/money.proto": MONEY, TOML: 'roots = ["s"]\ninclude = ["deps"]'},
-                           {"deps/acme/money.proto": MONEY + "message Rate {}"}, 0),
     "a copy": ({"b.avsc": OLD}, {"a.avsc": OLD}, 3),
 }
 
@@ -42,6 +42,14 @@ def test_check_foresees_what_push_does(online, tmp_path, before, after, status):
     write(tmp_path, after)
     said(online("push"), status)
     said(online("check", "--git", "main"), status)
+
+
+def test_only_push_knows_whether_the_owner_has_published_an_extended_import(online, tmp_path):
+    commit(tmp_path, CHANGES["a broken import"][0])
+    said(online("push"))
+    write(tmp_path, {"deps/acme/money.proto": MONEY + "message Rate {}"})
+    said(online("check", "--git", "main"))
+    assert "COPY_DIFFERS" in approved(online, "push")
 
 
 def test_a_broken_configuration_can_be_repaired(registrar, tmp_path):
@@ -136,8 +144,11 @@ def test_init_keeps_the_subjects_of_an_earlier_push(online, tmp_path, files, pat
     write(tmp_path, files)
     said(online("push", *paths))
     assert "warning" not in said(online("init"))
-    assert "changes: 0," in said(online("push", *paths))
     assert roots in (tmp_path / TOML).read_text().splitlines()
+    if paths:
+        assert "NO_ROOTS" in said(online("push", *paths), 3)
+        write(tmp_path, {TOML: (tmp_path / TOML).read_text().replace(roots, f"roots = {json.dumps(paths)}")})
+    assert "changes: 0," in said(online("push", *paths))
 
 
 @pytest.mark.parametrize("files, text", [

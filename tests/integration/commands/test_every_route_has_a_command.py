@@ -69,7 +69,7 @@ SESSION = [
     ("delete cart", "soft-deleted"),
 ]
 REASONS = {
-    "It is for load balancers and monitors; `health` and `doctor` check more": ["GET /", "POST /", "GET /live", "GET /health", "GET /ready"],
+    "It is for load balancers and monitors; `health` and `doctor` check more": ["GET /", "POST /", "GET /live", "GET /health"],
     "The manual has this document": ["GET /openapi.json"],
     "`encode`, `decode` and `infer` do this themselves, against any registry": ["POST /x/encode", "POST /x/decode", "POST /x/infer"],
     "`get` prints the same text": ["GET /schemas/ids/{id}/schema", "GET /subjects/{subject}/versions/{version}/schema"],

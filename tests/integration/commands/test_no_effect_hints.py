@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from serve.stub import Response, forward
+from support.approving import approved
 from support.schema_trees import record, said, write
 
 
@@ -23,9 +24,7 @@ def orders(online, tmp_path):
     ("register orders-value 1.avsc", "registrar delete orders-value --version 2"),
     ("register orders 1.avsc", "did you mean orders-value?"),
     ("register orders-value@3 3.avsc", "did you mean orders-value?"),
-    ("check 1.avsc --subject orders", "did you mean orders-value?"),
     ("check 1.avsc --subject ordres-value", "did you mean orders-value?"),
-    ("lint 3.avsc --subject orders", "did you mean orders-value?"),
     ("validate orders 1.avsc", "did you mean orders-value?"),
     ("audit --subject orders", "did you mean orders-value?"),
     ("config orders --level full", "did you mean orders-value?"),
@@ -36,6 +35,11 @@ def orders(online, tmp_path):
 def test_a_command_without_an_effect_says_so_in_its_last_line(orders, line, words):
     done = orders(line)
     assert done.returncode == 0 and words in done.stderr.splitlines()[-1], done.stderr
+
+
+@pytest.mark.parametrize("line", ["check 1.avsc --subject orders", "lint 3.avsc --subject orders"])
+def test_a_check_against_a_topic_s_name_fails(orders, line):
+    assert "did you mean orders-value?" in said(orders(line), 4)
 
 
 def test_correct_commands_stay_quiet(orders):
@@ -90,14 +94,14 @@ def test_advice_keeps_the_environment(orders, tmp_path):
 def test_apply_names_a_level_that_it_weakens(orders, online, stub, tmp_path):
     for line in ("config orders-value --level none", "export --folder out", "config orders-value --level full"):
         said(orders(line))
-    warning = orders("apply out --dry-run").stderr
-    assert "FULL" in warning and "NONE" in warning
+    refusal = said(orders("apply out --dry-run"), 3)
+    assert "FULL" in refusal and "NONE" in refusal
 
     # A folder with only settings needs no permission to read versions.
     write(tmp_path, {"settings/orders-value/subject.json": {"subject": "orders-value", "settings": {"config": {"compatibilityLevel": "NONE"}}}})
     denied = Response({"error_code": 40301, "message": "denied"}, 403)
     proxy = stub(lambda request: denied if request.path.endswith("/versions") and request.method == "GET" else forward(online.url, request))
-    assert "from FULL to NONE" in said(orders(f"apply settings --url {proxy.url}"))
+    assert "from FULL to NONE" in approved(online, "apply", "settings", "--url", proxy.url)
     assert "NONE" in orders("config orders-value").stdout
 
 

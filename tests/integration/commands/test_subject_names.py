@@ -17,12 +17,12 @@ READS = ["get S", "get S@1", "versions S", "summary S", "locate S --id 1", "why 
          "associations list --subject S", "drafts list S", "drafts get S 1", "deks versions kek S", "deks get kek S",
          "encode one.json --subject S", "decode one.hex --subject S", "infer one.json --extend S",
          "auth explain --action readSubject --resource S"]
-WITH_FILES = ["register S a.avsc", "lookup S a.avsc", "validate S a.avsc", "check a.avsc --subject S", "lint a.avsc --subject S",
-              "drafts create S a.avsc"]
-CHANGES = ["config S --level full", "mode S --set READONLY", "state S@1 --set deprecated", "tag S --add A.id=PII", "delete S",
+VERSIONING = ["register S a.avsc", "lookup S a.avsc", "validate S a.avsc", "check a.avsc --subject S", "lint a.avsc --subject S",
+              "drafts create S a.avsc", "drafts approve S 1", "tag S --add A.id=PII", "infer one.json --register S"]
+# These delete or configure, and so take no context from the project alone.
+CHANGES = ["config S --level full", "mode S --set READONLY", "state S@1 --set deprecated", "delete S",
            "delete S@1", "undelete S@1", "associations set id --topic t --namespace n --subject S",
-           "drafts approve S 1", "drafts discard S 1", "deks create kek S", "deks delete kek S", "deks undelete kek S",
-           "infer one.json --register S"]
+           "drafts discard S 1", "deks create kek S", "deks delete kek S", "deks undelete kek S"]
 # Its names are those of another registry.
 EXEMPT = {"import"}
 CONTEXTS = ("", ":.dev:", ":.team:")
@@ -43,7 +43,7 @@ def help_texts(*words):
 
 def test_the_lists_have_every_command_that_takes_a_subject():
     taking = {name for name, text in help_texts() if re.search(r"[<\[](SUBJECT|SOURCE|OLD)[]>[]", text)}
-    assert {name for name in taking if not any(line.startswith(f"{name} ") for line in READS + WITH_FILES + CHANGES)} == EXEMPT
+    assert {name for name in taking if not any(line.startswith(f"{name} ") for line in READS + VERSIONING + CHANGES)} == EXEMPT
 
 
 @pytest.mark.parametrize(("prefix", "path", "flags", "project", "meant"), [
@@ -63,7 +63,7 @@ def test_no_command_reaches_a_namesake(serve, stub, registrar, tmp_path, prefix,
     write(tmp_path, {"registrar.toml": project} if project else {})
 
     wrong = []
-    for number, line in enumerate(READS + WITH_FILES + CHANGES):
+    for number, line in enumerate(READS + VERSIONING + CHANGES):
         name = f"s{number}-value"
         for context in CONTEXTS:
             assert Http(server.url).post(f"/subjects/{context}{name}/versions", {"schema": json.dumps(record("A", id="long"))}).status == 200
@@ -72,18 +72,19 @@ def test_no_command_reaches_a_namesake(serve, stub, registrar, tmp_path, prefix,
         done = registrar(*re.sub(r"\bS\b", prefix + name, line).split(), *flags, "--url", proxy.url + path)
         sent = " ".join(unquote(request.path) + request.body.decode() for request in proxy.requests)
         is_ambiguous = line in CHANGES and bool(meant) and not (prefix or path or flags)
-        has_refused = done.returncode == 2 and f":.team:{name}" in done.stderr and {request.method for request in proxy.requests} == {"GET"}
+        has_refused = done.returncode == 2 and f":.team:{name}" in done.stderr and {request.method for request in proxy.requests} <= {"GET"}
         is_captured = not meant and re.search(rf"/contexts/\.team\S*[/=]{name}", sent)
-        if set(re.findall(rf"(:\.\w+:)?{name}(?!@)", sent)) != {meant} or is_captured or has_refused != is_ambiguous:
+        if set(re.findall(rf"(:\.\w+:)?{name}(?!@)", sent)) != (set() if has_refused else {meant}) or is_captured or has_refused != is_ambiguous:
             wrong.append(f"{line}: {done.stderr[:200]} {sent[:200]}")
     assert not wrong, "\n".join(wrong)
 
 
-def test_a_name_that_the_project_lacks_means_what_it_means_outside(online, tmp_path):
+def test_a_name_that_the_project_lacks_never_means_the_default_context_s(online, tmp_path):
     write(tmp_path, {"a.avsc": '"int"', "registrar.toml": 'context = "team"'})
     said(online("register", ":.:old", "a.avsc"))
-    assert "has no :.team:old" in said(online("delete", "old"))
-    assert online("subjects").stdout == ""
+    assert "write :.team:old" in said(online("delete", "old"), 2)
+    said(online("get", "old"), 4)
+    assert online("subjects").stdout == "old\n"
 
 
 def test_a_subject_with_an_at_sign_is_not_taken_for_a_version(online, tmp_path):
@@ -133,10 +134,10 @@ def test_a_context_hides_no_audit_event_of_its_subjects(serve, registrar, tmp_pa
     assert ":.team:orders" in said(registrar("audit", env=env | {"SCHEMA_REGISTRY_URL": f"{url}/contexts/.team"}))
 
 
-def test_a_check_warns_if_a_push_would_write_to_another_context(online, tmp_path):
+def test_a_check_fails_if_a_push_would_write_to_another_context(online, tmp_path):
     write(tmp_path, {"a.avsc": '"int"', "registrar.toml": 'context = "shop"'})
-    assert "write to :.shop:a" in said(online("check", "a.avsc", "--subject", "a", "--url", f"{online.url}/contexts/.team"))
-    assert "write to" not in said(online("check", "a.avsc", "--subject", "a", "--url", f"{online.url}/contexts/.shop"))
+    assert "has the context :.shop:" in said(online("check", "a.avsc", "--subject", "a", "--url", f"{online.url}/contexts/.team"), 2)
+    assert "context" not in said(online("check", "a.avsc", "--subject", "a", "--url", f"{online.url}/contexts/.shop"))
 
 
 def test_an_extended_schema_is_registered_in_the_subject_that_it_extends(online, tmp_path):

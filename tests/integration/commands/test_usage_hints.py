@@ -144,7 +144,7 @@ def test_init_counts_the_files_of_other_languages_in_one_line(registrar, tmp_pat
 
 
 @pytest.mark.parametrize("project", [{}, {"registrar.toml": ""}])
-def test_pull_names_the_files_that_it_changes_outside_the_selection(online, tmp_path, project):
+def test_pull_names_the_files_that_it_keeps_outside_the_selection(online, tmp_path, project):
     money = PROTO + "message Money { int64 cents = 1; }"
     order = PROTO + 'import "money.proto"; message Order { Money sum = 1; }'
     write(tmp_path, {"money.proto": money, "order.proto": order} | project)
@@ -154,9 +154,10 @@ def test_pull_names_the_files_that_it_changes_outside_the_selection(online, tmp_
     write(tmp_path, edits)
     done = online("pull", "order.proto", "--replace", "--json")
     [warning] = warnings(done)
-    assert "overwrote money.proto (money.proto@1)" in warning and json.loads(done.stdout)
+    assert "money.proto stays as it is" in warning and json.loads(done.stdout)
+    assert "Unpushed" in (tmp_path / "money.proto").read_text() and "Draft" not in (tmp_path / "order.proto").read_text()
+    assert not warnings(online("pull", "order.proto", "money.proto", "--replace"))
     assert "Unpushed" not in (tmp_path / "money.proto").read_text()
-    assert not warnings(online("pull", "order.proto", "--replace"))
 
     write(tmp_path, edits)
     assert not warnings(online("pull", "order.proto", "money.proto", "--replace"))

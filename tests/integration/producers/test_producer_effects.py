@@ -144,8 +144,10 @@ def test_a_command_warns_exactly_if_a_producer_no_longer_finds_its_version(onlin
         before = findable()
         done = online(*command)
         # An unchanged file never undoes `registrar tag`.
-        is_refused = change == "owner" and done.returncode == 3 and "OLDER_VERSION" in done.stdout + done.stderr
-        printed = said(done, 3 if is_refused else 0)
+        if change == "owner" and "OLDER_VERSION" in done.stdout:
+            assert (done.returncode, findable()) == (3, before)
+            continue
+        printed = said(done)
         assert printed.count(STRANDS) == bool(before - findable()), (step, change, printed)
         warned.append(STRANDS in printed)
     assert any(warned)
