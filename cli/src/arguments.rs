@@ -40,9 +40,9 @@ pub(crate) struct Cli {
 enum Command {
     /// Serve the registry over HTTP or HTTPS
     Serve(serve::Serve),
-    /// Upgrade a table or a data folder to this release's layout; replace or stop all processes of earlier releases first
+    /// Upgrade a table or a data folder to this release's layout
     ///
-    /// You can interrupt it at any time, and run it again to continue. `serve` does this by itself for a data folder.
+    /// Replace or stop all processes of earlier releases first. You can interrupt it at any time, and run it again to continue. `serve` does this by itself for a data folder.
     Upgrade(upgrade::Upgrade),
     #[command(flatten)]
     Tool(Box<ToolCommand>),

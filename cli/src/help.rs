@@ -32,19 +32,25 @@ const GROUPS: [(&str, &str); 8] = [
     ("Other", ""),
 ];
 
-/// Changes the program's help so that it describes the everyday commands, and names the others in groups.
+/// Changes the program's help so that it describes each command in one line: first the everyday ones, and then the
+/// others in groups.
 pub(crate) fn grouped(program: Command) -> Command {
-    let about =
-        |name| program.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string).unwrap_or_default();
-    let everyday = EVERYDAY.map(|name| format!("  {name:9} {}", about(name))).join("\n");
-    let listed: Vec<_> = GROUPS.iter().flat_map(|(_, names)| names.split(' ')).chain(EVERYDAY).collect();
-    let others: Vec<_> =
-        program.get_subcommands().map(Command::get_name).filter(|name| !listed.contains(name)).collect();
-    let line = |(title, names): (&str, &str)| {
-        format!("  {title:9} {}", if names.is_empty() { others.join(", ") } else { names.replace(' ', ", ") })
+    let line = |name: &str| {
+        let about = program.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string);
+        format!("  {name:12} {}\n", about.unwrap_or_default())
     };
-    let groups = GROUPS.map(line).join("\n");
-    program.mut_subcommands(with_short_help).help_template(format!("{{about}}\n\nUsage: {{usage}}\n\nCommands:\n{everyday}\n\nMore commands, each with --help:\n{groups}\n\nOptions:\n{{options}}{{after-help}}"))
+    let listed: Vec<_> = GROUPS.iter().flat_map(|(_, names)| names.split(' ')).chain(EVERYDAY).collect();
+    let others = program.get_subcommands().map(Command::get_name).filter(|name| !listed.contains(name));
+    let others = others.collect::<Vec<_>>().join(" ");
+    let group = |(title, names): (&str, &str)| {
+        let names = if names.is_empty() { others.as_str() } else { names };
+        format!("\n{title}:\n{}", names.split(' ').map(line).collect::<String>())
+    };
+
+    let commands = EVERYDAY.map(line).concat() + &GROUPS.map(group).concat();
+    let template =
+        format!("{{about}}\n\nUsage: {{usage}}\n\nCommands:\n{commands}\nOptions:\n{{options}}{{after-help}}");
+    program.mut_subcommands(with_short_help).help_template(template)
 }
 
 /// Shortens a command's `-h`, so that only `--help` shows what few people need: the details of the connection, most
@@ -86,7 +92,7 @@ pub(crate) fn online(examples: &[&str]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::arguments::Cli;
+    use crate::arguments::{Cli, spelling};
     use clap::{Command, CommandFactory};
 
     fn check(command: &Command, before: &str) {
@@ -96,9 +102,21 @@ mod tests {
         assert!(!examples.is_empty(), "{name} has no example");
         for example in examples {
             let words = example.split(' ').take_while(|word| *word != ">").map(|word| word.trim_matches('\''));
-            Cli::command().try_get_matches_from(words).unwrap_or_else(|error| panic!("{example}: {error}"));
+            Cli::command()
+                .try_get_matches_from(spelling::canonical(words.map(Into::into)))
+                .unwrap_or_else(|error| panic!("{example}: {error}"));
         }
         command.get_subcommands().for_each(|inner| check(inner, &name));
+    }
+
+    #[test]
+    fn the_help_describes_each_command_in_one_short_line() {
+        let help = super::grouped(Cli::command()).render_long_help().to_string();
+        for command in Cli::command().get_subcommands() {
+            let line = format!("  {:12} {}", command.get_name(), command.get_about().unwrap());
+            assert!(line.len() <= 100, "{line}");
+            assert_eq!(help.lines().filter(|one| *one == line).count(), 1, "{line}");
+        }
     }
 
     #[test]

@@ -9,6 +9,7 @@
 mod arguments;
 mod client;
 mod commands;
+mod differences;
 mod doctor_checks;
 mod failure;
 mod flags;

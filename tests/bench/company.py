@@ -1,13 +1,16 @@
-"""The calls of the table that pages make in a company's registry: `tests/run bench -k company`.
+"""The calls of the table and the read units that pages and commands take in a company's registry: `tests/run bench -k company`.
 
     python3 tests/bench/company.py [SUBJECTS ...]
 
 Fills a registry of each size with `company/company.py` of the external test data. With 3,000 subjects, it fails if a request
 makes more calls than its bound, or if `docs/reference/cost.md` has another table. REGISTRAR_WRITE_COST=1 writes that table.
-With several sizes, it also prints each request's time as a multiple of that at the first size, and the server's memory.
+It also prints the CPU seconds of each answer in the server and the command together, its time as a multiple of that at the first
+size, and the server's memory. On Linux only, the seconds include the server's.
 """
 import os
 import re
+import resource
+import shlex
 import statistics
 import subprocess
 import sys
@@ -18,6 +21,7 @@ from typing import NamedTuple
 
 from bench import Bench
 from runner.places import ROOT, SHARED
+from serve.process import binary, clean_env
 
 PAGE = ROOT / "docs/reference/cost.md"
 TABLE = re.compile(r"(?<=<!-- tests/bench/company.py writes this table. -->\n)(\|.*\n)*")
@@ -28,6 +32,7 @@ MONEY = "com.brightwick.common.Money"
 
 class Request(NamedTuple):
     name: str
+    # The path of a request, or the arguments of a command.
     path: str
     most_calls: int
 
@@ -41,22 +46,51 @@ REQUESTS = [
     Request("`GET /x/subjects`, with 2,000 subjects", "/x/subjects?subjectPrefix=:*:&limit=2000", 100),
     Request("the 800 importers of `Money`", f"/x/subjects/{MONEY}/importers", 80),
     Request("its tab References", f"/ui/subject?subject={MONEY}&view=references", 150),
+    Request("`GET /x/subjects?owners=true`, with 500 subjects", "/x/subjects?subjectPrefix=:*:&owners=true", 50),
+    *(Request(f"`{line}`", line, most_calls) for line, most_calls in [
+        ("subjects --where '-owner:*'", 1500),
+        ("search field:email -tag:PII --latest-only", 300),
+        ("subjects --own any", 200),
+        ("subjects --details", 200),
+        (f"referrers {MONEY} --importers", 150),
+        ("diff :.staging: :.:", 1000),
+        ("audit --where owner:team-payments --from 0 --limit 10000", 500),
+        ("pull --where owner:team-payments", 3000),
+        ("config --level FULL_TRANSITIVE --dry-run", 20_000),
+    ]),
 ]
 
 
 class Figures(NamedTuple):
-    calls: list[int]
+    # For each request, its calls and its read units.
+    costs: list[tuple[int, float]]
     seconds: list[float]
+    cpu_seconds: list[float]
     megabytes: float
 
 
 def fetch(bench: Bench, path: str) -> float:
-    """Returns the seconds that a request takes."""
+    """Returns the seconds that a request or command takes."""
     began = time.perf_counter()
-    response = bench.client().send("GET", path, None, {"Accept": None})
-    if response.status != 200:
-        sys.exit(f"{path}: {response}")
+    if path.startswith("/"):
+        response = bench.client().send("GET", path, None, {"Accept": None})
+        if response.status != 200:
+            sys.exit(f"{path}: {response}")
+    else:
+        with tempfile.TemporaryDirectory() as folder:
+            line = [os.path.abspath(binary()), *shlex.split(path), "--url", bench.url()]
+            done = subprocess.run(line, cwd=folder, env=clean_env({}), capture_output=True, text=True)
+        if done.returncode != 0:
+            sys.exit(f"{path}: {done.stderr}")
     return time.perf_counter() - began
+
+
+def used_cpu_seconds(bench: Bench) -> float:
+    """Returns the CPU seconds of the server and of the commands that have ended."""
+    commands = resource.getrusage(resource.RUSAGE_CHILDREN)
+    stat = Path(f"/proc/{bench.server.process.pid}/stat")
+    ticks = stat.read_text().rpartition(")")[2].split()[11:13] if stat.exists() else []
+    return commands.ru_utime + commands.ru_stime + sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
 
 
 def measure(subjects: int, folder: Path) -> Figures:
@@ -67,27 +101,38 @@ def measure(subjects: int, folder: Path) -> Figures:
         subprocess.run(loader, check=True, stdout=subprocess.DEVNULL)
 
         bench.restart()
-        seconds = [statistics.median(fetch(bench, request.path) for _ in range(TIMED_ROUNDS)) for request in REQUESTS]
+        seconds, cpu_seconds = [], []
+        for request in REQUESTS:
+            before = used_cpu_seconds(bench)
+            times = [fetch(bench, request.path)]
+            # Later rounds may be answered from the cache.
+            cpu_seconds.append(used_cpu_seconds(bench) - before)
+            seconds.append(statistics.median(times + [fetch(bench, request.path) for _ in range(TIMED_ROUNDS - 1)]))
         megabytes = bench.memory()[1]
 
-        calls = []
+        costs = []
         for request in REQUESTS:
             _, trace = bench.traced()
             fetch(bench, request.path)
-            calls.append(trace.take()[1])
-        return Figures(calls, seconds, megabytes)
+            costs.append(trace.take_cost())
+        return Figures(costs, seconds, cpu_seconds, megabytes)
     finally:
         bench.stop()
 
 
-def check_bounds(calls: list[int]) -> None:
-    over = [f"{request.name}: {made} calls, not {request.most_calls}" for request, made in zip(REQUESTS, calls, strict=True)
+def rounded(number: float) -> str:
+    """Returns a figure with two significant digits, since the sizes of items vary a little between runs."""
+    return f"{float(f'{number:.2g}'):,.0f}"
+
+
+def check_bounds(costs: list[tuple[int, float]]) -> None:
+    over = [f"{request.name}: {made} calls, not {request.most_calls}" for request, (made, _) in zip(REQUESTS, costs, strict=True)
             if not 0 < made <= request.most_calls]
     if over:
         sys.exit("\n".join(over))
 
-    rows = [f"| {request.name} | {made} |\n" for request, made in zip(REQUESTS, calls, strict=True)]
-    page = TABLE.sub("| request | calls of the table |\n| --- | ---: |\n" + "".join(rows), PAGE.read_text(), count=1)
+    rows = [f"| {request.name} | {rounded(made)} | {rounded(units)} |\n" for request, (made, units) in zip(REQUESTS, costs, strict=True)]
+    page = TABLE.sub("| request or command | calls of the table | read units |\n| --- | ---: | ---: |\n" + "".join(rows), PAGE.read_text(), count=1)
     if os.environ.get("REGISTRAR_WRITE_COST"):
         PAGE.write_text(page)
     elif page != PAGE.read_text():
@@ -102,10 +147,11 @@ def main() -> None:
         first = first or figures
 
         print(f"\n{subjects:,} subjects; the server's memory was at most {figures.megabytes:.0f} MB")
-        for request, calls, seconds, first_seconds in zip(REQUESTS, figures.calls, figures.seconds, first.seconds, strict=True):
-            print(f"{request.name:45} {calls:5} calls {seconds / first_seconds:5.1f} times as long", flush=True)
+        rows = zip(REQUESTS, figures.costs, figures.cpu_seconds, figures.seconds, first.seconds, strict=True)
+        for request, (calls, units), cpu_seconds, seconds, first_seconds in rows:
+            print(f"{request.name:62} {calls:5} calls {units:7.0f} units {cpu_seconds:5.2f} CPU s {seconds / first_seconds:5.1f} times as long", flush=True)
         if subjects == BOUNDED_SIZE:
-            check_bounds(figures.calls)
+            check_bounds(figures.costs)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import statistics
 # Version 0.1.0 logs its calls under the second target.
 TRACED = {"RUST_LOG": "registrar_store=trace,registrar_embedded=trace"}
 CALL = re.compile(rb"call operation=.+? began=(\d+) took=(\d+)")
+READ = re.compile(rb"read units=(\d+) halved=(true|false)")
 COLOURS = re.compile(rb"\x1b\[[0-9;]*m")
 
 
@@ -29,6 +30,11 @@ class Trace:
     def take(self):
         """Round trips and calls since the last time."""
         return rounds(CALL.findall(COLOURS.sub(b"", self.file.read())))
+
+    def take_cost(self):
+        """Calls and DynamoDB's read units since the last time."""
+        log = COLOURS.sub(b"", self.file.read())
+        return len(CALL.findall(log)), sum(int(units) / (2 if halved == b"true" else 1) for units, halved in READ.findall(log))
 
 
 def typical(traced):

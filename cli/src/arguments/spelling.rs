@@ -1,14 +1,17 @@
 //! Rewrites alternative spellings of flags, such as `--json`, and suggests the nearest name for a mistyped word.
 
+use crate::output::Output;
+use clap::ValueEnum;
 use clap::error::{ContextKind, ContextValue};
+use registrar_formats::search::SearchTerms;
 use std::ffi::OsString;
 
 /// The flags that may stand before the command's name. Each takes a value.
 const EARLY_FLAGS: [&str; 4] = ["--url", "--profile", "--output", "-o"];
 
-/// Rewrites a command line for clap: `--json` becomes `--output=json`, and the command's name moves in front of flags
-/// such as `--url`.
-pub(super) fn canonical(arguments: impl IntoIterator<Item = OsString>) -> Vec<OsString> {
+/// Rewrites a command line for clap: `--json` becomes `--output=json`, the command's name moves in front of flags such
+/// as `--url`, and search terms are kept from being read as flags.
+pub(crate) fn canonical(arguments: impl IntoIterator<Item = OsString>) -> Vec<OsString> {
     let mut words: Vec<_> = arguments.into_iter().collect();
     for word in words.iter_mut().take_while(|word| *word != "--").filter(|word| *word == "--json") {
         *word = "--output=json".into();
@@ -24,7 +27,38 @@ pub(super) fn canonical(arguments: impl IntoIterator<Item = OsString>) -> Vec<Os
             }
         }
     }
+    mark_search_terms(&mut words);
     words
+}
+
+/// Rewrites the search terms that clap would misread. A negated term of `search`, such as `-owner:*`, gets a space
+/// before it, which the search ignores. The terms that follow the value of `--where` become values of that flag too.
+fn mark_search_terms(words: &mut [OsString]) {
+    let is_search = words.get(1).is_some_and(|command| command == "search");
+    let mut previous = String::new();
+    for word in words.iter_mut().skip(2).take_while(|word| *word != "--") {
+        let text = word.to_string_lossy().into_owned();
+        if previous == "--where" || (previous.starts_with("--where=") && SearchTerms::is_syntax(&text)) {
+            if previous != "--where" {
+                *word = format!("--where={text}").into();
+            }
+            "--where=".clone_into(&mut previous);
+            continue;
+        }
+
+        if is_search && previous != "--prefix" && is_negated_term(&text) {
+            *word = format!(" {text}").into();
+        }
+        previous = text;
+    }
+}
+
+/// Whether an argument of `search` begins with one minus, and is none of that command's short flags.
+fn is_negated_term(word: &str) -> bool {
+    let is_output_flag = word
+        .strip_prefix("-o")
+        .is_some_and(|value| value.is_empty() || value.starts_with('=') || Output::from_str(value, false).is_ok());
+    word.starts_with('-') && !word.starts_with("--") && word != "-h" && !is_output_flag
 }
 
 /// Returns the name that is most like a word, if one is close.

@@ -50,6 +50,19 @@ impl ServerFlags {
         self.destination()?.open().await
     }
 
+    /// Opens a client whose fetches count as uses of a schema, for `encode` and `decode`.
+    pub(crate) async fn open_as_application(&self) -> Result<RegistryClient, Failure> {
+        self.destination()?.open_as_application().await
+    }
+
+    /// Opens a client for the registry of the profile `name`. The flags that name another registry do not apply to it.
+    pub(crate) async fn open_profile(&self, name: &str) -> Result<RegistryClient, Failure> {
+        let profile = Profile::choose(None, Some(name), "")?
+            .with(Setting::Timeout, self.timeout.as_deref())
+            .with(Setting::Retries, self.retries.as_deref());
+        Destination::Server(profile).open().await
+    }
+
     pub(crate) fn destination(&self) -> Result<Destination, Failure> {
         let profile = Profile::choose(self.url.as_deref(), self.profile.as_deref(), "")?
             .with(Setting::CaFile, self.ca_file.as_deref())

@@ -79,6 +79,11 @@ impl Destination {
 
     /// Opens a registry, and creates its data folder if that is missing.
     pub(crate) async fn open_or_create(&self) -> Result<RegistryClient, Failure> {
+        Ok(self.open_as_application().await?.for_tool())
+    }
+
+    /// Opens a client whose fetches count as uses of a schema, for a command that produces or consumes messages.
+    async fn open_as_application(&self) -> Result<RegistryClient, Failure> {
         Ok(match self {
             Self::Server(profile) => {
                 let remote = Box::pin(network::remote(profile)).await;

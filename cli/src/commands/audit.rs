@@ -1,24 +1,42 @@
 //! `registrar audit`: lists the audit events, which say who changed what.
 
 use crate::client::ClientFlags;
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::note;
-use crate::subjects::{ProjectFlags, no_effect};
+use crate::subjects::{ProjectFlags, SubjectArgument, WhereFlag, no_effect};
 use clap::Args;
+use registrar_api::AuditEvent;
 use registrar_client::calls::access;
+use registrar_client::{Call, RegistryClient};
+use registrar_explain::browse::{ListPart, read_list};
+use registrar_http::DAY_MILLIS;
+use registrar_model::{Subject, SubjectGlob};
 use std::num::NonZeroUsize;
 use time::{Date, Month};
 
+/// The most events of one response.
+const PAGE: usize = 1_000;
+
+type Event = AuditEvent<'static>;
+
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar audit --subject orders-value", "registrar audit --from 2026-01-31 --limit 10000 --output json"]))]
+#[command(after_help = online(&["registrar audit --subject orders-value", "registrar audit --where owner:payments --from 2026-01-26 --to 2026-01-31", "registrar audit --from 2026-01-31 --limit 10000 --output json"]))]
 pub(crate) struct Audit {
-    /// Only the events of this subject, or of the settings of a context such as :.team:, without those of its subjects
+    /// Only the events of this subject, of the subjects that match a pattern with `*`, or of the settings of a context such as :.team:
     #[arg(long)]
     subject: Option<String>,
+    #[command(flatten)]
+    terms: WhereFlag,
+    /// Only the events of this principal, such as key:ci; without its source, as in ci, of any principal with that name
+    #[arg(long, value_name = "NAME")]
+    principal: Option<String>,
     /// List forward from this day in UTC, or from these milliseconds since 1970 [default: backward from now]
-    #[arg(long, value_name = "YYYY-MM-DD", value_parser = millis)]
+    #[arg(long, value_name = "YYYY-MM-DD", value_parser = |text: &str| millis(text, 0))]
     from: Option<u64>,
+    /// End with this day in UTC, or with these milliseconds since 1970
+    #[arg(long, value_name = "YYYY-MM-DD", value_parser = |text: &str| millis(text, DAY_MILLIS - 1))]
+    to: Option<u64>,
     /// Print at most this many
     #[arg(long, value_name = "COUNT", default_value = "100")]
     limit: NonZeroUsize,
@@ -31,24 +49,40 @@ pub(crate) struct Audit {
 impl Audit {
     /// Prints the audit events: the newest first, or with `--from` the oldest first.
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        if self.from.zip(self.to).is_some_and(|(from, to)| from > to) {
+            return Err(Exit::Usage.because("--to is before --from"));
+        }
         let client = self.flags.open().await?;
         let resolver = self.project.resolver(&client)?;
-        let subject = match self.subject.and_then(|name| name.parse().ok()) {
-            Some(given) => Some(resolver.subject(&given).await?),
-            None => None,
+        let given: Option<SubjectArgument> = self.subject.as_deref().and_then(|name| name.parse().ok());
+        let (subject, glob) = match &given {
+            Some(given) if given.has_star() => (None, Some(SubjectGlob(resolver.literal(given)?.to_string()))),
+            Some(given) => (Some(resolver.subject(given).await?), None),
+            None => (None, None),
         };
         // A context as the filter would select only the events of its own settings.
-        if subject.is_none() && resolver.chosen().is_some() {
+        if given.is_none() && !self.terms.is_given() && resolver.chosen().is_some() {
             note("without --subject, these are the events of all contexts");
         }
 
-        let call = access::audit().with_each("subject", subject.as_ref()).with_each("from", self.from);
-        let call = call.flag("newestFirst", self.from.is_none());
-        let (events, has_more) = client.first(call, self.limit.get()).await?;
-        if events.is_empty()
-            && let Some(subject) = subject
-        {
-            no_effect::note_if_mistaken(&client, subject.as_str(), "it has no events").await;
+        let prefix = if given.is_some() { Some(":*:".to_owned()) } else { resolver.prefix(None) };
+        let selected = self.terms.by_latest_or_highest(&client, prefix.as_deref()).await?;
+        let is_wanted = |event: &Event| {
+            let subject = Subject::parse(&event.subject);
+            let fits_pattern = glob.as_ref().is_none_or(|glob| !subject.is_context() && glob.matches(&subject));
+            fits_pattern && selected.contains(&subject) && self.is_of_principal(event)
+        };
+        let call = access::audit().with_each("subject", subject.as_ref());
+        let is_filtered = glob.is_some() || self.terms.is_given() || self.principal.is_some();
+        let page_size = if is_filtered { PAGE } else { self.limit.get().min(PAGE) };
+        let (events, has_more) = self.read_events(&client, call.with("limit", page_size), is_wanted).await?;
+
+        if events.is_empty() {
+            if let Some(subject) = subject {
+                no_effect::note_if_mistaken(&client, subject.as_str(), "it has no events").await;
+            } else if let Some(glob) = &glob {
+                no_effect::note_if_unmatched(&client, &glob.0).await;
+            }
         }
 
         let columns = [
@@ -66,12 +100,52 @@ impl Audit {
         }
         Ok(())
     }
+
+    fn is_of_principal(&self, event: &Event) -> bool {
+        let is_named =
+            |name: &str| event.principal.strip_suffix(name).is_some_and(|rest| rest.is_empty() || rest.ends_with(':'));
+        self.principal.as_deref().is_none_or(is_named)
+    }
+
+    /// Reads the pages of `list` in the chosen period until it has as many wanted events as the limit. Also returns
+    /// whether more may follow.
+    async fn read_events(
+        &self,
+        client: &RegistryClient,
+        list: Call<Vec<Event>>,
+        is_wanted: impl Fn(&Event) -> bool,
+    ) -> Result<(Vec<Event>, bool), Failure> {
+        // Without --from, the list goes back in time from --to.
+        let list = list.with_each("from", self.from.or(self.to)).flag("newestFirst", self.from.is_none());
+        let is_too_late = |event: &Event| self.to.is_some_and(|to| event.time > to);
+        let limit = self.limit.get();
+
+        let mut events = Vec::new();
+        let mut cursor = None;
+        loop {
+            let ListPart { items, next } = read_list(client, list.clone(), cursor.as_deref(), |_, _| true).await?;
+            let is_last = next.is_none() || items.last().is_some_and(is_too_late);
+            events.extend(items.into_iter().filter(|event| !is_too_late(event) && is_wanted(event)));
+            if is_last || events.len() >= limit {
+                let has_more = !is_last || events.len() > limit;
+                events.truncate(limit);
+                return Ok((events, has_more));
+            }
+            if next == cursor {
+                return Err("the pagination of /x/audit does not advance".into());
+            }
+            cursor = next;
+        }
+    }
 }
 
-fn millis(text: &str) -> Result<u64, &'static str> {
+/// Parses milliseconds since 1970, or a day. Of a day, it takes the moment that is `into_day` milliseconds after its start.
+fn millis(text: &str, into_day: u64) -> Result<u64, &'static str> {
     // A number as short as a year is more likely a mistyped day than a moment of 1970.
     let number = text.parse().ok().filter(|&millis| millis == 0 || millis > 99_999_999);
-    number.or_else(|| start_of_day(text)).ok_or("not a day such as 2026-01-31, nor milliseconds since 1970")
+    number
+        .or_else(|| Some(start_of_day(text)? + into_day))
+        .ok_or("not a day such as 2026-01-31, nor milliseconds since 1970")
 }
 
 fn start_of_day(text: &str) -> Option<u64> {

@@ -42,7 +42,7 @@ struct ExplainFlags {
     /// Ask about this key instead of yourself; for administrators
     #[arg(long, value_name = "ID", conflicts_with_all = ["principal", "groups"])]
     key_id: Option<String>,
-    /// Ask about this principal, such as jwt:corp:ann, without the roles of its key or token; for administrators
+    /// Ask about this principal, such as key:ci, or jwt:corp:ann without the roles of its token; for administrators
     #[arg(long, value_name = "NAME")]
     principal: Option<String>,
     /// Group of that principal, such as jwt:corp:orders; may be repeated

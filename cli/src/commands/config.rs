@@ -10,7 +10,7 @@ use registrar_model::{Level, Policy};
 use serde_json::{Map, Value};
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar config orders-value", "registrar config orders-value --level FULL --set normalize=true"]))]
+#[command(after_help = online(&["registrar config orders-value", "registrar config orders-value --level FULL --set normalize=true", "registrar config --level FULL_TRANSITIVE --dry-run"]))]
 pub(crate) struct Config {
     /// Set the compatibility level
     #[arg(long, alias = "compatibility", ignore_case = true, value_parser = level_parser(), conflicts_with = "reset")]
@@ -18,6 +18,9 @@ pub(crate) struct Config {
     /// Set another option, such as normalize=true; a value is text unless it is true, false or an object; may be repeated
     #[arg(long, value_name = "NAME=VALUE", value_parser = member, conflicts_with = "reset")]
     set: Vec<(String, Value)>,
+    /// Change nothing, but say what --level would do, and which subjects' histories violate it
+    #[arg(long, requires = "level", conflicts_with_all = ["set", "reset"])]
+    dry_run: bool,
     #[command(flatten)]
     accept: AcceptFlag,
     #[command(flatten)]
@@ -26,6 +29,10 @@ pub(crate) struct Config {
 
 impl Config {
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        if self.dry_run {
+            let level = self.level.ok_or_else(|| Exit::Usage.because("--dry-run needs --level"))?;
+            return Box::pin(self.scope.predict_level(level)).await;
+        }
         for (name, value) in &self.set {
             check_member(name, value)
                 .map_err(|why| Exit::Usage.because(format!("nothing is changed, because {name} is invalid: {why}")))?;

@@ -1,37 +1,44 @@
-//! `registrar diff`: shows what changed between two schemas or folders, field by field.
+//! `registrar diff`: shows how two schemas, folders, contexts or registries differ.
 
+use crate::differences::environments::{Environment, EnvironmentChanges, SubjectChanges, SubjectDifference};
+use crate::differences::files::{FileChanges, FileComparison};
+use crate::differences::versions::{VersionComparer, contract_differences};
 use crate::failure::{Exit, Failure};
 use crate::help::online;
-use crate::output::lines;
+use crate::output::{lines, note};
 use crate::review::report::is_coloured;
 use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags};
-use crate::subjects::{SubjectArgument, SubjectResolver, VersionName};
 use clap::{Args, ColorChoice};
-use registrar_client::Silent;
-use registrar_formats::Schema;
-use registrar_formats::review::{Change, Likeness, changes, comparable, order_changes, outline, remove_java_strings};
-use registrar_schema_files::push::{FileStatus, Submission};
-use registrar_schema_files::review::{compare_spelling, has_java_strings};
-use registrar_schema_files::{FileSearch, LinkedSchema};
-use serde_json::json;
-use std::collections::BTreeSet;
-use std::path::Path;
+use registrar_client::RegistryClient;
+use registrar_client::coverage::count_subjects;
+use registrar_formats::review::Change;
+use registrar_model::{ContextName, Subject, SubjectGlob};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::str::FromStr;
 
 const RED: u8 = 31;
 const GREEN: u8 = 32;
 const YELLOW: u8 = 33;
+/// The most changes of a subject's schema that a comparison of environments prints. Its JSON has all.
+const SHOWN_CHANGES: usize = 8;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar diff orders-value@1 orders-value@2", "registrar diff order.avsc --subject orders-value"]))]
+#[command(after_help = online(&[
+    "registrar diff orders-value@1 orders-value@2",
+    "registrar diff order.avsc --subject orders-value",
+    "registrar diff :.staging: :.prod:",
+    "registrar diff profile:staging profile:prod",
+]))]
 pub(crate) struct Diff {
-    #[arg(help = SOURCE_HELP)]
-    old: SchemaSource,
-    /// The new schema or folder, in any form that OLD takes
+    #[arg(help = format!("{SOURCE_HELP}; a context such as :.prod:; or another registry, as profile:NAME, profile:NAME:.prod: or profile:NAME:SUBJECT"))]
+    old: Side,
+    /// The new side, in any form that OLD takes
     #[arg(required_unless_present = "subject")]
-    new: Option<SchemaSource>,
-    /// Take the latest version of this subject as the old side, and the only argument as the new one
-    #[arg(long, conflicts_with = "new")]
-    subject: Option<SubjectArgument>,
+    new: Option<Side>,
+    /// With one argument, take this subject's latest version as the old side; with two contexts or registries, compare only the subjects that match
+    #[arg(long)]
+    subject: Option<String>,
     #[arg(
         long,
         value_name = "WHEN",
@@ -46,107 +53,237 @@ pub(crate) struct Diff {
     sources: SourceFlags,
 }
 
+/// One argument of `diff`.
+#[derive(Clone, Debug)]
+struct Side {
+    /// The argument as it was typed.
+    label: String,
+    /// The profile of the side's registry, if that is not the command's own.
+    profile: Option<String>,
+    content: SideContent,
+}
+
+#[derive(Clone, Debug)]
+enum SideContent {
+    Schemas(SchemaSource),
+    /// The subjects of a context, or for `None` those of the profile's registry.
+    Subjects(Option<ContextName>),
+}
+
+impl FromStr for Side {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let side = |profile: Option<&str>, content| Self {
+            label: text.to_owned(),
+            profile: profile.map(str::to_owned),
+            content,
+        };
+        let Some(in_profile) = text.strip_prefix("profile:") else {
+            let content = match context_in(text) {
+                Some(context) => SideContent::Subjects(Some(context)),
+                None => SideContent::Schemas(text.parse()?),
+            };
+            return Ok(side(None, content));
+        };
+
+        let (profile, rest) = in_profile.split_once(':').unwrap_or((in_profile, ""));
+        // The colon after the profile also begins a context, as in `profile:eu:.prod:`.
+        let name = if rest.starts_with('.') && rest.contains(':') { format!(":{rest}") } else { rest.to_owned() };
+        let content = match context_in(&name) {
+            _ if profile.is_empty() => return Err("not profile:NAME"),
+            None if !name.is_empty() => SideContent::Schemas(SchemaSource::Subject(name.parse()?, None)),
+            context => SideContent::Subjects(context),
+        };
+        Ok(side(Some(profile), content))
+    }
+}
+
+/// Returns the context that `text` is the name of, such as `:.prod:`, or `:.:` for the default context.
+fn context_in(text: &str) -> Option<ContextName> {
+    let scope = Subject::parse(text);
+    (text.starts_with(":.") && scope.is_context()).then(|| scope.context().clone())
+}
+
+/// What `diff` prints, as JSON and as lines of text.
+#[derive(Default)]
+struct Report {
+    rows: Vec<Value>,
+    lines: Vec<String>,
+}
+
+impl Report {
+    /// Adds the JSON of changes. `place` is the name and value of the member that says where they are.
+    fn add_rows<'a>(&mut self, place: (&str, Option<&str>), changes: impl IntoIterator<Item = &'a Change>) {
+        let (member, name) = place;
+        for Change { path, aspect, old, new } in changes {
+            self.rows.push(json!({member: name, "path": path, "aspect": aspect, "old": old, "new": new}));
+        }
+    }
+}
+
 impl Diff {
-    /// Prints the changes between two schemas or folders, file by file and field by field.
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let changes_by_file = self.compare_sides().await?;
+        let (old, new) = self.sides()?;
+        let mut count = None;
+        let report = match (&old.content, &new.content) {
+            (SideContent::Subjects(old_context), SideContent::Subjects(new_context)) => {
+                let contexts = [old_context.clone(), new_context.clone()];
+                let changes = Box::pin(self.compare_environments([&old, &new], contexts)).await?;
+                count = Some(format!("{} of {}", changes.differing.len(), changes.subject_count));
+                self.environment_report(&changes, &old.label, &new.label)
+            }
+            (SideContent::Schemas(_), SideContent::Schemas(_)) if self.new.is_some() && self.subject.is_some() => {
+                return Err(Exit::Usage.because("give a second schema, or --subject, but not both"));
+            }
+            (SideContent::Schemas(old_source), SideContent::Schemas(new_source)) => {
+                self.schema_report(&Box::pin(self.compare_schemas([&old, &new], old_source, new_source)).await?)
+            }
+            _ => {
+                return Err(
+                    Exit::Usage.because("a context or registry can only be compared with a context or registry")
+                );
+            }
+        };
 
-        let mut json_changes = Vec::new();
-        let mut text_lines = Vec::new();
-        for FileChanges { file, changes } in changes_by_file {
-            if file.is_some() && !changes.is_empty() {
-                text_lines.push(lines(&file));
-            }
-            text_lines.extend(changes.iter().map(|change| self.line(change)));
-            for Change { path, aspect, old, new } in changes {
-                json_changes.push(json!({"file": file, "path": path, "aspect": aspect, "old": old, "new": new}));
-            }
+        self.sources.server.output.show_coloured(&report.rows.into(), &report.lines.join("\n"))?;
+        if let Some(count) = count {
+            note(&format!("subjects that differ, among those that you may read: {count}"));
         }
-
-        self.sources.server.output.show_coloured(&json_changes.into(), &text_lines.join("\n"))?;
-        if self.exit_code && !text_lines.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
+        if self.exit_code && !report.lines.is_empty() {
+            Err(Exit::Finding.because("the schemas differ"))
+        } else {
+            Ok(())
+        }
     }
 
-    /// Loads the old and the new schemas of a `diff`, which may be whole folders. Returns the changes of each schema
-    /// that is among the old or the new ones.
-    async fn compare_sides(&self) -> Result<Vec<FileChanges>, Failure> {
-        let (old_source, new_source) = self.sides()?;
-        let search = self.sources.search(new_source.path().or(old_source.path()), &[])?;
-        let old_set = self.sources.load(&search, &old_source).await?;
-        let new_set = self.sources.load(&search, &new_source).await?;
-        old_set.check_comparable(&new_set)?;
-
-        let old_schemas = old_set.schemas();
-        let new_schemas = new_set.schemas();
-        let all_keys: BTreeSet<_> = old_schemas.keys().chain(new_schemas.keys()).copied().collect();
-
-        let mut changes_by_file = Vec::new();
-        for key in all_keys {
-            let old = old_schemas.get(key).copied();
-            let new = new_schemas.get(key).copied();
-            let mut file_changes = changes_between(old, new)?;
-            // A new file with a version number in its name is also compared with the file before it.
-            if old.is_none()
-                && let Some(previous) = new_set.previous_version(key)
-            {
-                file_changes.extend(changes_between(Some(previous), new)?);
+    /// Returns the old and the new side. With only one argument, `--subject` is the old one.
+    fn sides(&self) -> Result<(Side, Side), Failure> {
+        match (&self.new, &self.subject) {
+            (Some(new), _) => Ok((self.old.clone(), new.clone())),
+            (None, Some(subject)) => {
+                let name = subject.parse().map_err(|why| Exit::Usage.because(format!("--subject is {why}")))?;
+                let content = SideContent::Schemas(SchemaSource::Subject(name, None));
+                Ok((Side { label: subject.clone(), profile: None, content }, self.old.clone()))
             }
-
-            // Between a file and a registered version, a difference counts if `push` would act on it.
-            if let Some((old, new)) = old.zip(new)
-                && old.is_of_file() != new.is_of_file()
-            {
-                let (status, edited_imports) =
-                    Box::pin(self.file_status(&search, &old_source, &new_source)).await?.unzip();
-                drop_spelling_changes(&mut file_changes, old, new, status)?;
-                if file_changes.is_empty() {
-                    let imports = edited_imports.into_iter().flatten();
-                    file_changes.extend(imports.map(|file| opaque_change(file, "imported file", new.is_of_file())));
-                }
-                if file_changes.is_empty() {
-                    file_changes.extend(status.and_then(|status| unlisted_change(status, new.is_of_file())));
-                }
-            }
-
-            let (path, member) = key;
-            changes_by_file.push(FileChanges { file: file_label(path, member.as_deref()), changes: file_changes });
-        }
-        Ok(changes_by_file)
-    }
-
-    /// Returns the old and the new schema to compare. With `--subject`, that subject is the old one.
-    fn sides(&self) -> Result<(SchemaSource, SchemaSource), Failure> {
-        let first = self.old.clone();
-        match (&self.subject, &self.new) {
-            (Some(subject), _) => Ok((SchemaSource::Subject(subject.clone(), None), first)),
-            (None, Some(new)) => Ok((first, new.clone())),
             (None, None) => Err(Exit::Usage.because("give a second schema, or --subject")),
         }
     }
 
-    /// If `diff` compares a file on disk with a subject's latest version, returns whether `registrar push` would
-    /// consider the file changed, and which of its imported files are edited. Otherwise it returns `None`.
-    async fn file_status(
+    async fn open(&self, side: &Side) -> Result<RegistryClient, Failure> {
+        let server = &self.sources.server;
+        let client = match &side.profile {
+            Some(name) => server.open_profile(name).await?,
+            None => server.open().await?,
+        };
+        Ok(client.uncounted().with_reference_cache())
+    }
+
+    async fn compare_schemas(
         &self,
-        search: &FileSearch,
+        [old_side, new_side]: [&Side; 2],
         old: &SchemaSource,
         new: &SchemaSource,
-    ) -> Result<Option<(FileStatus, Vec<String>)>, Failure> {
-        let ((SchemaSource::Path(path), registered) | (registered, SchemaSource::Path(path))) = (old, new) else {
-            return Ok(None);
+    ) -> Result<Vec<FileChanges>, Failure> {
+        let client = match (old.path(), new.path()) {
+            (Some(_), Some(_)) => None,
+            (None, Some(_)) => Some(self.open(old_side).await?),
+            (Some(_), None) => Some(self.open(new_side).await?),
+            (None, None) => {
+                let project = self.sources.search(None, &[])?.project;
+                let old_client = self.open(old_side).await?;
+                let new_client = self.open(new_side).await?;
+                let (old, _) = old.fetch(&old_client, &project).await?;
+                let (new, _) = new.fetch(&new_client, &project).await?;
+
+                let mut changes = VersionComparer::new(&old_client, &new_client).schema_changes(&old, &new).await?;
+                changes.extend(contract_differences(&old, &new));
+                return Ok(vec![FileChanges { file: None, changes }]);
+            }
         };
-        // A pipe cannot be read a second time. `FILE#TYPE` is no existing path.
-        if path.as_os_str() == "-" || (path.exists() && !path.is_file()) {
-            return Ok(None);
+        FileComparison { sources: &self.sources, old, new, client: client.as_ref() }.changes().await
+    }
+
+    /// Compares the subjects of two sides. `contexts` has the context that each argument names, if it names one.
+    async fn compare_environments(
+        &self,
+        [old_side, new_side]: [&Side; 2],
+        [old_context, new_context]: [Option<ContextName>; 2],
+    ) -> Result<EnvironmentChanges, Failure> {
+        let old_client = self.open(old_side).await?;
+        let new_client = self.open(new_side).await?;
+        let mut contexts = [old_context.or(old_client.url_context()), new_context.or(new_client.url_context())];
+        // Two whole registries are compared in all contexts. Beside one context, a registry means its default context.
+        if contexts.iter().any(Option::is_some) {
+            contexts = contexts.map(|context| context.or(Some(ContextName::default_context())));
         }
-        let SchemaSource::Subject(name, version) = registered else { return Ok(None) };
-        let client = self.sources.server.open().await?.uncounted();
-        let (subject, version) = SubjectResolver::new(&client, &search.project).versioned(name, *version).await?;
-        if version.unwrap_or_default() != VersionName::Latest {
-            return Ok(None);
+
+        let pattern = self.subject.clone().map(SubjectGlob);
+        let old = Environment::read(&old_client, contexts[0].as_ref(), pattern.as_ref()).await?;
+        let new = Environment::read(&new_client, contexts[1].as_ref(), pattern.as_ref()).await?;
+        if old.is_empty() && new.is_empty() {
+            let matching = pattern.map(|pattern| format!(" and that matches {}", pattern.0)).unwrap_or_default();
+            let sides = format!("neither {} nor {}", old_side.label, new_side.label);
+            return Err(Exit::NotFound.because(format!("{sides} has a subject that you may read{matching}")));
         }
-        let submission = Submission::new(&client, search, &subject.to_string(), path, &[], &Silent).await?;
-        Ok(Some(submission.status().await?))
+        old.changes_to(&new).await
+    }
+
+    fn schema_report(&self, changes_by_file: &[FileChanges]) -> Report {
+        let mut report = Report::default();
+        for FileChanges { file, changes } in changes_by_file {
+            if file.is_some() && !changes.is_empty() {
+                report.lines.push(lines(file));
+            }
+            report.lines.extend(changes.iter().map(|change| self.line(change)));
+            report.add_rows(("file", file.as_deref()), changes);
+        }
+        report
+    }
+
+    /// Returns an entry for each subject that differs. The text has an inherited level only once, at its end, since it
+    /// would be the same for most subjects.
+    fn environment_report(&self, changes: &EnvironmentChanges, old_label: &str, new_label: &str) -> Report {
+        let mut report = Report::default();
+        let mut inherited_levels = BTreeMap::<String, usize>::new();
+        for (name, difference) in &changes.differing {
+            let (old, new) = match difference {
+                SubjectDifference::OnlyOld => (Some(format!("only in {old_label}")), None),
+                SubjectDifference::OnlyNew => (None, Some(format!("only in {new_label}"))),
+                SubjectDifference::Changed(changes) => {
+                    if let Some(level) = &changes.inherited_level {
+                        *inherited_levels.entry(self.line(level)).or_default() += 1;
+                    }
+                    self.add_subject(&mut report, name, changes);
+                    continue;
+                }
+            };
+            let change = Change { path: name.clone(), aspect: None, old, new };
+            report.lines.push(self.line(&change));
+            report.add_rows(("subject", Some(name)), [&Change { path: "(subject)".to_owned(), ..change }]);
+        }
+
+        for (line, count) in inherited_levels {
+            report.lines.push(format!("{line}, for {}", count_subjects(count)));
+        }
+        report
+    }
+
+    fn add_subject(&self, report: &mut Report, name: &str, changes: &SubjectChanges) {
+        let SubjectChanges { settings, inherited_level, schema, uncompared } = changes;
+        report.add_rows(("subject", Some(name)), settings.iter().chain(inherited_level).chain(schema));
+        report.rows.extend(uncompared.iter().map(|part| json!({"subject": name, "notCompared": part})));
+        if changes.is_only_inherited() {
+            return;
+        }
+
+        report.lines.push(lines([name]));
+        let shown = settings.iter().chain(schema.iter().take(SHOWN_CHANGES));
+        report.lines.extend(shown.map(|change| format!("  {}", self.line(change))));
+        if schema.len() > SHOWN_CHANGES {
+            report.lines.push(format!("  and {} more, which --output json lists", schema.len() - SHOWN_CHANGES));
+        }
+        report.lines.extend(uncompared.iter().map(|part| lines([format!("  ? not compared: {part}")])));
     }
 
     fn line(&self, change: &Change) -> String {
@@ -159,103 +296,4 @@ impl Diff {
         let line = lines([format!("{sign} {}{aspect}: {value}", change.path)]);
         if is_coloured(self.color) { format!("\x1b[{colour}m{line}\x1b[0m") } else { line }
     }
-}
-
-/// The differences between the old and the new form of one schema, with the name of its file if it has one.
-struct FileChanges {
-    file: Option<String>,
-    changes: Vec<Change>,
-}
-
-/// Returns the name under which `diff` prints a schema: its path, or `FILE#TYPE` for one of several types in a file.
-/// Returns `None` if the schema has neither a path nor a type name.
-fn file_label(path: &Path, type_name: Option<&str>) -> Option<String> {
-    match type_name {
-        Some(type_name) => Some(format!("{}#{type_name}", path.display())),
-        None if path.as_os_str().is_empty() => None,
-        None => Some(path.display().to_string()),
-    }
-}
-
-fn changes_between(old: Option<&LinkedSchema>, new: Option<&LinkedSchema>) -> Result<Vec<Change>, Failure> {
-    let language = |one: &LinkedSchema| one.own.schema_type.name().to_owned();
-    let Some((old, new)) = old.zip(new).filter(|(old, new)| old.own.schema_type == new.own.schema_type) else {
-        return Ok(vec![Change {
-            path: "(schema)".to_owned(),
-            aspect: None,
-            old: old.map(language),
-            new: new.map(language),
-        }]);
-    };
-    compare_outlines(old, new, |schema| schema)
-}
-
-fn compare_outlines(
-    old: &LinkedSchema,
-    new: &LinkedSchema,
-    prepare: fn(Schema) -> Schema,
-) -> Result<Vec<Change>, Failure> {
-    let outlines = |[before, after]: &[Schema; 2]| -> Result<_, Failure> {
-        Ok((
-            outline(before).map_err(|error| old.invalid(&error))?,
-            outline(after).map_err(|error| new.invalid(&error))?,
-        ))
-    };
-    let written = [prepare(old.parsed()?), prepare(new.parsed()?)];
-    let (before, after) = outlines(&comparable(&written[0], &written[1]))?;
-    let mut found = changes(&before, &after);
-
-    // Normalizing sorts the constants of an enum. That is no change only between a file and what `push` has made of it.
-    let (before, after) = if old.is_of_file() == new.is_of_file() { outlines(&written)? } else { (before, after) };
-    found.extend(order_changes(&before, &after));
-    Ok(found)
-}
-
-/// Removes the changes between a file and a registered version that only come from how a producer writes the schema,
-/// such as Java's string properties in Avro. They stay if `push` would register the file because of them.
-fn drop_spelling_changes(
-    found: &mut Vec<Change>,
-    old: &LinkedSchema,
-    new: &LinkedSchema,
-    status: Option<FileStatus>,
-) -> Result<(), Failure> {
-    let (version, file) = if new.is_of_file() { (old, new) } else { (new, old) };
-    let likeness = match status {
-        Some(FileStatus::FollowedByEquivalent { lacks_options: true, .. }) => Likeness::Stripped,
-        Some(FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. }) => Likeness::Same,
-        _ if has_java_strings(file) => return Ok(()),
-        Some(_) => Likeness::Different,
-        None => compare_spelling(version, file)?,
-    };
-    match likeness {
-        Likeness::Same => found.clear(),
-        Likeness::Stripped => found.retain(|change| change.aspect.as_deref() == Some("options")),
-        Likeness::Different if has_java_strings(version) && old.own.schema_type == new.own.schema_type => {
-            let others = compare_outlines(old, new, |schema| remove_java_strings(&schema).0)?;
-            if !others.is_empty() {
-                *found = others;
-            }
-        }
-        Likeness::Different => {}
-    }
-    Ok(())
-}
-
-/// Returns the change that `diff` prints if `push` would treat a file as changed although its types and fields are
-/// equal, as when only its references differ. Returns `None` if `push` would leave the subject alone.
-fn unlisted_change(status: FileStatus, is_file_new: bool) -> Option<Change> {
-    let aspect = match status {
-        FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. } => return None,
-        FileStatus::OnlyEquivalent(_) => "spelling",
-        FileStatus::NotInline => "references",
-        FileStatus::Older(_) | FileStatus::Changed => "text, imports, metadata or rules",
-    };
-    Some(opaque_change("(schema)".to_owned(), aspect, is_file_new))
-}
-
-/// Returns a change which says only that `path` differs between the registry and the files.
-fn opaque_change(path: String, aspect: &str, is_file_new: bool) -> Change {
-    let (old, new) =
-        if is_file_new { ("as registered", "as in the files") } else { ("as in the files", "as registered") };
-    Change { path, aspect: Some(aspect.to_owned()), old: Some(old.to_owned()), new: Some(new.to_owned()) }
 }

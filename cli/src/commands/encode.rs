@@ -70,7 +70,7 @@ impl Encode {
             return Err(Exit::Usage.because("--output json needs --format hex or base64"));
         }
 
-        let client = self.server.open().await?;
+        let client = self.server.open_as_application().await?;
         self.schema.resolve(&client, Lookup::Exact).await?;
         let mut schema = self.schema.fetch(&client, self.schema.key(None)).await?;
 

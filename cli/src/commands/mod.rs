@@ -71,9 +71,9 @@ use clap::Subcommand;
 pub(crate) enum ToolCommand {
     /// Copy another registry, a topic dump or an export into a registry, with the same ids
     Import(Box<import::Import>),
-    /// Write all schemas and settings to a bundle, or to a folder for git
+    /// Write the schemas and settings of any registry to a bundle, or to a folder for Git
     Export(export::Export),
-    /// Register a tree of schema files with their imports, after checking all of them
+    /// Check a project's schema files, and register those that have changed
     Push(push::Push),
     /// Write schemas with all their references as files
     Pull(pull::Pull),
@@ -81,9 +81,9 @@ pub(crate) enum ToolCommand {
     Init(init::Init),
     /// Manage the exporters, which continuously copy subjects to another registry
     Exporters(exporters::Exporters),
-    /// Register the versions of an exported folder that a registry lacks
+    /// Replay a folder that `export` wrote: register the versions that a registry lacks
     Apply(apply::Apply),
-    /// Check that the data of a registry is consistent
+    /// Check that a registry's stored data is consistent, as after a crash or a restore
     ///
     /// Run it after a restore or a crash. It judges no new schema: for that, take `check`, or `validate` for a dry run of `register`.
     Verify(verify::Verify),
@@ -93,11 +93,11 @@ pub(crate) enum ToolCommand {
     Info(info::Info),
     /// Check a deployment, and name the likely cause of each failure
     Doctor(doctor::Doctor),
-    /// List the subjects
+    /// List the subjects, also by owner, level or the content of their schemas
     Subjects(subjects::Subjects),
     /// List the versions of a subject
     Versions(versions::Versions),
-    /// Show the versions, their states and the settings of a subject
+    /// Show the owner, versions and settings of a subject
     Summary(summary::Summary),
     /// List, describe and delete contexts
     Contexts(contexts::Contexts),
@@ -107,13 +107,13 @@ pub(crate) enum ToolCommand {
     Get(get::Get),
     /// Find where a schema is registered, by its id, guid or metadata
     Locate(locate::Locate),
-    /// List the ids of the schemas that refer to a version
+    /// List the schemas that refer to a version, or the importers of a shared type
     Referrers(referrers::Referrers),
     /// Register a schema under a subject
     Register(register::Register),
     /// Find the id and version of a schema in a subject
     Lookup(lookup::Lookup),
-    /// Ask a registrar whether it would accept a schema, with all its rules
+    /// Ask a registrar whether it would accept one new schema, without registering it
     ///
     /// It is a dry run of `register` for one file. For a folder, or without a registry, take `check`. To test the registry's stored data, take `verify`.
     Validate(validate::Validate),
@@ -150,11 +150,11 @@ pub(crate) enum ToolCommand {
     ///
     /// It fails on all that `check` refuses, and also on lint rules and undecided losses. To try a registry's own rules, take `validate`. To test the registry's stored data, take `verify`.
     Lint(lint::Lint),
-    /// Show what changed between two schemas or folders, field by field
+    /// Show how two schemas, folders, contexts or registries differ
     Diff(diff::Diff),
     /// Show the name, fields and fingerprints of a schema
     Inspect(inspect::Inspect),
-    /// Make a consistent copy of a data folder, even while a server uses it
+    /// Copy a server's data folder exactly, also while it is in use
     Backup(backup::Backup),
     /// Prepare a backup, or a table that DynamoDB has restored, to replace the old data
     Restore(restore::Restore),
@@ -208,7 +208,7 @@ impl ToolCommand {
             Self::Health(command) => command.run().await,
             Self::Info(command) => Box::pin(command.run()).await,
             Self::Doctor(command) => Box::pin(command.run()).await,
-            Self::Subjects(command) => command.run().await,
+            Self::Subjects(command) => Box::pin(command.run()).await,
             Self::Versions(command) => command.run().await,
             Self::Summary(command) => Box::pin(command.run()).await,
             Self::Contexts(command) => command.run().await,
@@ -227,13 +227,13 @@ impl ToolCommand {
             Self::Usage(command) => command.run().await,
             Self::Why(command) => Box::pin(command.run()).await,
             Self::Unused(command) => Box::pin(command.run()).await,
-            Self::Config(command) => command.run().await,
+            Self::Config(command) => Box::pin(command.run()).await,
             Self::Mode(command) => command.run().await,
             Self::Rules(command) => Box::pin(command.run()).await,
             Self::Associations(command) => Box::pin(command.run()).await,
             Self::Check(command) => Box::pin(command.run()).await,
             Self::Lint(command) => Box::pin(command.run()).await,
-            Self::Diff(command) => command.run().await,
+            Self::Diff(command) => Box::pin(command.run()).await,
             Self::Inspect(command) => command.run().await,
             Self::Completions(command) => command.run(),
             Self::Man(command) => command.run(),

@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{lines, note, table};
-use crate::subjects::{ProjectFlags, SubjectArgument, SubjectResolver, VersionName, parse_version};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectResolver, VersionName, WhereFlag, parse_version};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{RegistryClient, calls};
@@ -15,11 +15,13 @@ use serde_json::json;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar pull orders-value payments-value@3 --to schemas", "registrar pull 'orders-*' --keep-references"]))]
+#[command(after_help = online(&["registrar pull orders-value payments-value@3 --to schemas", "registrar pull 'orders-*' --keep-references", "registrar pull --where owner:payments"]))]
 pub(crate) struct Pull {
     /// The subjects, each at its latest version unless another is named; `*` stands for any text
-    #[arg(required = true, value_name = "SUBJECT[@VERSION]", value_parser = parse_version)]
+    #[arg(required_unless_present = "where", value_name = "SUBJECT[@VERSION]", value_parser = parse_version)]
     subjects: Vec<(SubjectArgument, VersionName)>,
+    #[command(flatten)]
+    terms: WhereFlag,
     /// The folder to write to
     #[arg(long, value_name = "DIR", default_value = ".")]
     to: PathBuf,
@@ -44,11 +46,14 @@ pub(crate) struct Pull {
 }
 
 impl Pull {
-    pub(crate) async fn run(self) -> Result<(), Failure> {
+    pub(crate) async fn run(mut self) -> Result<(), Failure> {
+        if self.subjects.is_empty() {
+            self.subjects.push(parse_version("*")?);
+        }
         let client = self.server.open().await?.with_reference_cache();
         let is_tree = self.subjects.iter().any(|(subject, _)| subject.has_star())
             && self.subjects.iter().all(|(_, version)| *version == VersionName::Latest);
-        let subjects = expand_patterns(&client, &self.project.resolver(&client)?, &self.subjects).await?;
+        let subjects = self.select(&client).await?;
         if let Some(path) = &self.descriptor_set {
             return self.write_descriptor_set(&client, &subjects, path).await;
         }
@@ -65,6 +70,19 @@ impl Pull {
             rows.extend(sources.map(|source| [lines([&file.file]), lines([source])]));
         }
         self.server.output.show(&json!(files), &table(&rows))
+    }
+
+    /// Returns the versions that the arguments name, without those of the subjects that `--where` leaves out.
+    async fn select(&self, client: &RegistryClient) -> Result<Vec<(String, VersionName)>, Failure> {
+        let mut subjects = expand_patterns(client, &self.project.resolver(client)?, &self.subjects).await?;
+        let selected = self.terms.by_latest(client, Some(":*:")).await?;
+        subjects.retain(|(name, _)| selected.contains(&Subject::parse(name)));
+        if subjects.is_empty() {
+            return Err(
+                Exit::NotFound.because("--where selects none of these subjects; the pattern :*:* covers all contexts")
+            );
+        }
+        Ok(subjects)
     }
 
     async fn write_descriptor_set(

@@ -205,20 +205,15 @@ fn adopt_url_context(client: &RegistryClient, project: &mut Project) -> Result<(
 }
 
 /// Prints and returns the registered subjects for which the project has no file. If there are more than three, only
-/// `--verbose` prints their names, since the registry may also hold the subjects of other projects.
+/// `--verbose` prints anything, since the registry may also hold the subjects of other projects.
 async fn subjects_without_files(push: &push::Push<'_>, reporter: &dyn Reporter) -> Vec<String> {
     const SHOWN: usize = 3;
     let listed = push.subjects_without_files().await;
     let subjects = listed
         .inspect_err(|why| reporter.note(&format!("the subjects without a file are not listed: {why}")))
         .unwrap_or_default();
-    if !subjects.is_empty() {
-        let shown = if subjects.len() <= SHOWN || reporter.is_verbose() {
-            subjects.join(", ")
-        } else {
-            format!("{}; --verbose names them", subjects.len())
-        };
-        reporter.note(&format!("subjects without a file, which stay: {shown}"));
+    if !subjects.is_empty() && (subjects.len() <= SHOWN || reporter.is_verbose()) {
+        reporter.note(&format!("subjects without a file, which stay: {}", subjects.join(", ")));
     }
     subjects
 }

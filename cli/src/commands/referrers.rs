@@ -10,7 +10,7 @@ use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use clap::Args;
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::affected::referring_versions;
-use registrar_explain::browse::{importers_call, latest_imports, read_list_if_offered};
+use registrar_explain::browse::{ImporterOwners, OwnerCount, importers_call, latest_imports, read_list_if_offered};
 use registrar_model::Subject;
 use serde_json::json;
 
@@ -30,7 +30,7 @@ pub(crate) struct Referrers {
     /// Include soft-deleted versions
     #[arg(long)]
     deleted: bool,
-    /// List each subject whose latest version imports this subject, or the named version of it, and whether it is behind or current
+    /// List each subject whose latest version imports this subject, or the named version of it, whether it is behind or current, and its owner
     #[arg(long, conflicts_with = "deleted")]
     importers: bool,
     #[command(flatten)]
@@ -68,7 +68,7 @@ impl Referrers {
     }
 
     /// Prints the subjects whose latest version imports `subject`, or only its `version`. Those that are behind come
-    /// first, and stderr gets the counts.
+    /// first, and stderr gets the counts, also by owner.
     async fn print_importers(
         &self,
         client: &RegistryClient,
@@ -81,19 +81,32 @@ impl Referrers {
         let (importers, _) = client.first(call, usize::MAX).await?;
 
         let status = latest_imports(&importers, latest);
+        let owners = ImporterOwners::read(client, &[&status.behind[..], &status.current].concat()).await?;
         let mut rows = Vec::new();
         for (label, group) in [("behind", &status.behind), ("current", &status.current)] {
             rows.extend(group.iter().map(|one| {
-                json!({"subject": one.subject, "version": one.version, "id": one.id, "importedVersion": one.imported_version, "status": label})
+                json!({"subject": one.subject, "version": one.version, "id": one.id, "importedVersion": one.imported_version, "status": label, "owners": owners.of(one)})
             }));
         }
-        let columns =
-            [("SUBJECT", "subject"), ("VERSION", "version"), ("IMPORTS", "importedVersion"), ("STATUS", "status")];
+        let columns = [
+            ("SUBJECT", "subject"),
+            ("VERSION", "version"),
+            ("IMPORTS", "importedVersion"),
+            ("STATUS", "status"),
+            ("OWNER", "owners"),
+        ];
         self.server.output.rows(&rows, columns)?;
         note(&format!(
             "{status}, among the subjects that you may read; the latest version of {} is {latest}",
             summary.subject
         ));
+
+        let counts = owners.count(&status);
+        if counts.iter().any(|count| count.owner.is_some()) {
+            for OwnerCount { owner, current, behind } in counts {
+                note(&format!("{}: {current} current, {behind} behind", owner.unwrap_or("without an owner")));
+            }
+        }
         Ok(())
     }
 }

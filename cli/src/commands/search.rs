@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{note, plain, table};
-use crate::subjects::ProjectFlags;
+use crate::subjects::{ProjectFlags, joined_terms};
 use crate::views::to_json;
 use clap::Args;
 use registrar_api::FoundVersion;
@@ -14,9 +14,9 @@ use serde_json::json;
 use std::num::NonZeroUsize;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar search field:email tag:PII --latest-only"]))]
+#[command(after_help = online(&["registrar search field:email tag:PII --latest-only", "registrar search field:email -tag:PII"]))]
 pub(crate) struct Search {
-    /// Words, or subject:, record:, field:, doc:, tag: or owner: with a value; all must match
+    /// Words, or subject:, record:, field:, doc:, tag: or owner: with a value; all must match; a minus negates one
     #[arg(required = true)]
     terms: Vec<String>,
     /// Only subjects that start with this; :.team: is a context, :*: all contexts
@@ -42,8 +42,8 @@ pub(crate) struct Search {
 
 impl Search {
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        let terms = joined_terms(&self.terms)?;
         let client = self.server.open().await?;
-        let terms = self.terms.join(" ");
         let prefix = self.project.resolver(&client)?.prefix(self.prefix.clone());
         let search = SchemaSearch {
             terms: &terms,

@@ -5,27 +5,32 @@ use crate::failure::Failure;
 use crate::flags::level_parser;
 use crate::help::online;
 use crate::output::note;
-use crate::subjects::{ProjectFlags, SubjectResolver, no_effect};
+use crate::subjects::{ProjectFlags, SubjectResolver, WhereFlag, no_effect};
+use crate::views::to_json;
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::browse::{
-    Details, DetailsFilter, NameMatch, NameQuery, SortColumn, SubjectState, details_by_name, details_by_prefix,
-    first_segment, is_streams_internal,
+    Details, DetailsFilter, NameMatch, NameQuery, OwnSetting, SortColumn, SubjectState, details_by_name,
+    details_by_prefix, first_segment, is_streams_internal,
 };
-use registrar_model::{Level, SchemaType, Subject, SubjectGlob};
+use registrar_model::{Level, Mode, SchemaType, Subject, SubjectGlob};
 use serde_json::json;
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet};
 use std::str::FromStr;
 use strum::VariantNames;
 
-const DETAILS_COLUMNS: [(&str, &str); 6] = [
+const DETAILS_COLUMNS: [(&str, &str); 9] = [
     ("SUBJECT", "subject"),
     ("TYPE", "schemaType"),
     ("LEVEL", "compatibilityLevel"),
     ("VERSIONS", "versionCount"),
     ("STATE", "state"),
     ("CHANGED", "ts"),
+    ("MODE", "mode"),
+    ("OWN", "own"),
+    ("OWNER", "owners"),
 ];
 
 #[derive(Debug, Args)]
@@ -33,6 +38,8 @@ const DETAILS_COLUMNS: [(&str, &str); 6] = [
     "registrar subjects --prefix orders- --url http://localhost:8081",
     "registrar subjects refund",
     "registrar subjects --level none --sort versions",
+    "registrar subjects --where '-owner:*'",
+    "registrar subjects --own any --details",
 ]))]
 #[expect(clippy::struct_excessive_bools, reason = "independent flags")]
 pub(crate) struct Subjects {
@@ -44,12 +51,20 @@ pub(crate) struct Subjects {
     /// Only subjects that match; `*` stands for any text; may be repeated
     #[arg(long = "subject", alias = "only", value_name = "GLOB", conflicts_with = "prefix")]
     patterns: Vec<String>,
+    #[command(flatten)]
+    terms: WhereFlag,
     /// Include soft-deleted subjects
     #[arg(long)]
     deleted: bool,
     /// Only subjects for which this compatibility level is in force
     #[arg(long, ignore_case = true, value_parser = level_parser())]
     level: Option<Level>,
+    /// Only subjects for which this mode is in force
+    #[arg(long, ignore_case = true, value_parser = mode_parser())]
+    mode: Option<Mode>,
+    /// Only subjects that have their own level, mode or either, and do not inherit it
+    #[arg(long, value_name = "SETTING", ignore_case = true, value_parser = choice::<OwnSetting>())]
+    own: Option<OwnSetting>,
     /// Only subjects whose latest version has this format
     #[arg(long = "type", value_name = "TYPE", ignore_case = true, value_parser = type_parser())]
     schema_type: Option<SchemaType>,
@@ -59,7 +74,7 @@ pub(crate) struct Subjects {
     /// Leave out the subjects of Kafka Streams' changelog and repartition topics
     #[arg(long)]
     hide_internal: bool,
-    /// Print a table with each subject's format, level, number of versions, state and last change
+    /// Print a table with each subject's format, level, number of versions, state, last change, mode, own settings and owner
     #[arg(long)]
     details: bool,
     /// Print that table sorted by this column; the most versions and the newest change come first
@@ -89,7 +104,13 @@ fn type_parser() -> impl TypedValueParser<Value = SchemaType> {
         .try_map(|name| SchemaType::parse(&name.to_uppercase()).ok_or("not a format"))
 }
 
-/// The subjects that the flags select by their names alone.
+fn mode_parser() -> impl TypedValueParser<Value = Mode> {
+    PossibleValuesParser::new(["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT"]).try_map(|name| {
+        Mode::ALL.iter().copied().find(|mode| mode.name().eq_ignore_ascii_case(&name)).ok_or("not a mode")
+    })
+}
+
+/// The subjects that the flags select by their names, and by `--where`.
 struct Selection {
     /// The `subjectPrefix` with which they were listed.
     prefix: Option<String>,
@@ -103,9 +124,8 @@ impl Subjects {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let selection = self.select(&client, &self.project.resolver(&client)?).await?;
-        let shows_table = self.details || self.sort.is_some();
 
-        if !shows_table && self.filter().is_empty() {
+        if !self.shows_table() && self.filter().is_empty() {
             self.print_names(&selection.names)?;
             self.note_matches(&selection.names, &selection);
             return Ok(());
@@ -113,13 +133,17 @@ impl Subjects {
 
         let details = self.read_details(&client, &selection).await?;
         let names: Vec<_> = details.iter().map(|one| one.subject.to_string()).collect();
-        if shows_table {
-            self.server.output.rows(&details, DETAILS_COLUMNS)?;
+        if self.shows_table() {
+            self.print_details(&details)?;
         } else {
             self.print_names(&names)?;
         }
         self.note_matches(&names, &selection);
         Ok(())
+    }
+
+    fn shows_table(&self) -> bool {
+        self.details || self.sort.is_some()
     }
 
     fn word(&self) -> Option<&str> {
@@ -129,7 +153,7 @@ impl Subjects {
     /// Returns the part of the selection that needs details. The list of names can select soft-deleted subjects itself.
     fn filter(&self) -> DetailsFilter {
         let state = self.state.filter(|state| *state != SubjectState::Deleted);
-        DetailsFilter { level: self.level, schema_type: self.schema_type, state }
+        DetailsFilter { level: self.level, schema_type: self.schema_type, state, mode: self.mode, own: self.own }
     }
 
     fn is_only_deleted(&self) -> bool {
@@ -151,6 +175,8 @@ impl Subjects {
         {
             no_effect::note_if_unmatched(client, &glob.0).await;
         }
+        let selected = self.terms.by_latest_or_highest(client, prefix.as_deref()).await?;
+        names.retain(|name| selected.contains(&Subject::parse(name)));
         if self.hide_internal {
             names.retain(|name| !is_streams_internal(&Subject::parse(name)));
         }
@@ -167,12 +193,18 @@ impl Subjects {
 
     /// Reads the details of the selected subjects, and returns those that pass the filter, sorted as asked.
     async fn read_details(&self, client: &RegistryClient, selection: &Selection) -> Result<Vec<Details>, Failure> {
-        let is_narrowed = self.word().is_some() || !self.patterns.is_empty() || self.is_only_deleted();
+        let is_narrowed =
+            self.word().is_some() || !self.patterns.is_empty() || self.is_only_deleted() || self.terms.is_given();
+        let list = if self.shows_table() {
+            calls::subject_lists::details_with_owners()
+        } else {
+            calls::subject_lists::details()
+        };
         let mut details = if is_narrowed {
             let subjects: Vec<_> = selection.names.iter().map(|name| Subject::parse(name)).collect();
-            details_by_name(client, &subjects.iter().collect::<Vec<_>>()).await?
+            details_by_name(client, &list, &subjects.iter().collect::<Vec<_>>()).await?
         } else {
-            let all = details_by_prefix(client, selection.prefix.as_deref(), self.deleted, usize::MAX).await?;
+            let all = details_by_prefix(client, list, selection.prefix.as_deref(), self.deleted, usize::MAX).await?;
             if all.next.is_some() {
                 return Err("the pagination of /x/subjects does not advance".into());
             }
@@ -184,15 +216,32 @@ impl Subjects {
 
         let unjudged = self.filter().count_unjudged(&details);
         if unjudged > 0 {
-            note(&format!("warning: subjects whose level you may not read are left out: {unjudged}"));
+            note(&format!("warning: subjects whose level or mode you may not read are left out: {unjudged}"));
         }
         details.retain(|one| self.filter().passes(one));
 
         if let Some(column) = self.sort {
-            let is_descending = column.is_usually_descending() != self.reverse;
-            details.sort_by(|one, other| column.order(is_descending, one, other));
+            if column.is_usually_descending() == self.reverse {
+                details.sort_by_cached_key(|one| column.sort_key(one));
+            } else {
+                details.sort_by_cached_key(|one| Reverse(column.sort_key(one)));
+            }
         }
         Ok(details)
+    }
+
+    /// Prints the table of details. Its column OWN names the settings that a subject does not inherit.
+    fn print_details(&self, details: &[Details]) -> Result<(), Failure> {
+        let mut rows = Vec::new();
+        for one in details {
+            let own = [("level", one.own_level), ("mode", one.own_mode)]
+                .into_iter()
+                .filter(|(_, is_own)| *is_own == Some(true));
+            let mut row = to_json(one)?;
+            row["own"] = own.map(|(name, _)| name).collect();
+            rows.push(row);
+        }
+        self.server.output.rows(&rows, DETAILS_COLUMNS)
     }
 
     /// Prints the names one on each line, or with `--groups` their counts.

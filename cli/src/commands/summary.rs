@@ -1,4 +1,4 @@
-//! `registrar summary`: shows the versions of a subject, their states, and its settings.
+//! `registrar summary`: shows the versions of a subject, their states, and its settings and owners.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

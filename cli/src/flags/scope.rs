@@ -4,24 +4,23 @@
 use super::in_force;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::output::{alert, note, note_warnings};
+use crate::output::{alert, lines, note, note_warnings};
 use crate::review::hints::or_noted;
 use crate::review::writing::clear_exposures;
 use crate::subjects::encryption::EarlierEncryption;
 use crate::subjects::import_switch::EarlierSubjects;
+use crate::subjects::level_impact::LevelImpact;
 use crate::subjects::producers::EarlierContracts;
 use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, freeze, no_effect, reach};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_api::ConfigUpdateRequest;
 use registrar_client::calls::{self, Setting};
-use registrar_client::coverage::ContextSetting;
+use registrar_client::coverage::{ContextSetting, MissedScopes, count_subjects};
 use registrar_client::{RegistryClient, Transport, view};
 use registrar_explain::exposure::by_configuration;
 use registrar_explain::judge::Approvals;
 use registrar_model::{Level, Subject};
-use registrar_schema_files::registered::is_denied_or_missing;
-use registrar_schema_files::review::find_level_violation;
 use serde_json::{Map, Value, json};
 
 #[derive(Debug, Args)]
@@ -48,16 +47,10 @@ impl ScopeFlags {
         force: bool,
         approvals: &Approvals,
     ) -> Result<(), Failure> {
-        let client = self.server.open().await?.uncounted();
+        let client = self.server.open().await?.uncounted().with_reference_cache();
         let change = change.as_ref();
         let is_write = self.reset || change.is_some();
-        let resolver = self.project.resolver(&client)?;
-        let subject = match &self.subject {
-            Some(given) if is_write => Some(resolver.managing().literal(given)?),
-            Some(given) => Some(resolver.subject(given).await?),
-            None if is_write => resolver.managing().checked_scope()?,
-            None => resolver.scope(),
-        };
+        let subject = if is_write { self.scope_to_write(&client)? } else { self.scope_to_read(&client).await? };
         let scope = Subject::parse(subject.as_ref().map_or("", SubjectName::as_str));
 
         // This switch to IMPORT can delete subjects, so list them first, to name the deleted ones afterwards.
@@ -83,6 +76,62 @@ impl ScopeFlags {
             in_force,
         };
         outcome.note_surprises(&client, earlier_subjects).await
+    }
+
+    /// Runs `config --dry-run`: prints what setting `level` would do, with the warnings of the real change.
+    pub(crate) async fn predict_level(&self, level: Level) -> Result<(), Failure> {
+        let client = self.server.open().await?.uncounted().with_reference_cache();
+        let scope = Subject::parse(self.scope_to_write(&client)?.as_ref().map_or("", SubjectName::as_str));
+        let old_level = view::ScopeConfig::read(&client, &scope.to_string()).await?.checks().level.map(Level::name);
+        if !scope.is_context() && reach::note_if_alias(&client, Setting::Config, &scope).await.is_some() {
+            return Ok(());
+        }
+        let impact = Box::pin(LevelImpact::find(&client, &scope, level)).await?;
+
+        let name = if scope.is_context() { reach::qualified_name(&scope) } else { scope.to_string() };
+        let mut text = vec![format!(
+            "nothing is changed; {name} would go from {} to {}",
+            old_level.unwrap_or("no level"),
+            level.name()
+        )];
+        if scope.is_context() {
+            text.push(format!("that reaches {} that you may read", count_subjects(impact.reached)));
+        }
+        text.extend(impact.warnings());
+        if impact.violating.is_empty() && impact.unchecked.is_empty() {
+            text.push("no history would make a harmless change fail".to_owned());
+        }
+        let answer = json!({
+            "scope": name, "oldLevel": old_level, "newLevel": level.name(),
+            "subjects": impact.reached, "violating": impact.violating, "unchecked": impact.unchecked,
+        });
+        self.server.output.show(&answer, &lines(text))?;
+
+        if scope.is_context() {
+            let change = json!({"compatibility": level.name()});
+            let in_force = &json!({"compatibilityLevel": level.name()});
+            let setting =
+                ContextSetting { setting: Setting::Config, context: scope.context(), change: Some(&change), in_force };
+            reach::warn_of_missed(&setting, &MissedScopes { scopes: impact.missed, ..MissedScopes::default() });
+        } else {
+            no_effect::note_reach_of_setting(&client, &name).await;
+        }
+        Ok(())
+    }
+
+    /// Returns the subject or context whose setting is to change, or `None` if nothing names one.
+    fn scope_to_write(&self, client: &RegistryClient) -> Result<Option<SubjectName>, Failure> {
+        let resolver = self.project.resolver(client)?.managing();
+        self.subject.as_ref().map_or_else(|| resolver.checked_scope(), |given| resolver.literal(given).map(Some))
+    }
+
+    /// Returns the subject or context whose setting is to be shown, or `None` if nothing names one.
+    async fn scope_to_read(&self, client: &RegistryClient) -> Result<Option<SubjectName>, Failure> {
+        let resolver = self.project.resolver(client)?;
+        match &self.subject {
+            Some(given) => resolver.subject(given).await.map(Some),
+            None => Ok(resolver.scope()),
+        }
     }
 
     /// Writes or resets a mode or configuration. If that can change metadata or rules, it warns of the effects on
@@ -117,8 +166,8 @@ impl ScopeFlags {
             Box::pin(encryption.report(client, scope, listed_subjects)).await;
         }
 
-        if change.is_some_and(|change| change["compatibility"].is_string()) && !scope.is_context() {
-            Box::pin(warn_of_violated_level(client, &scope_name)).await;
+        if let Some(level) = change.and_then(|change| Level::parse(&change["compatibility"].as_str()?.to_uppercase())) {
+            Box::pin(warn_of_violated_level(client, scope, level)).await;
         }
 
         // Another product may store a read-only mode and ignore it. A registrar follows every mode that it accepts.
@@ -197,14 +246,14 @@ impl SettingOutcome<'_> {
     }
 }
 
-/// Warns if the latest version of a subject violates the level that the subject has just been given.
-async fn warn_of_violated_level(client: &RegistryClient, subject: &str) {
-    let violation = match find_level_violation(client, subject).await {
-        // A caller may be allowed to configure a subject, and not to read its versions.
-        Err(why) if is_denied_or_missing(&why) => None,
-        found => or_noted("whether the latest version meets the level", found),
-    };
-    if let Some(warning) = violation {
+/// Warns of the subjects whose history violates the level that `scope` has just been given.
+async fn warn_of_violated_level(client: &RegistryClient, scope: &Subject, level: Level) {
+    // No subject of a context can violate such a level, so they need not be listed.
+    if scope.is_context() && !level.is_transitive() {
+        return;
+    }
+    let warnings = LevelImpact::find(client, scope, level).await.map(|impact| impact.warnings());
+    for warning in or_noted("whether the latest version meets the level", warnings) {
         note(&format!("warning: {warning}"));
     }
 }

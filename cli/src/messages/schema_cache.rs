@@ -60,7 +60,7 @@ impl<'a> SchemaCache<'a> {
     fn client(&mut self) -> Result<Rc<RegistryClient>, Failure> {
         let client = match self.client.take() {
             Some(client) => client,
-            None => self.runtime.block_on(self.server.open())?.into(),
+            None => self.runtime.block_on(self.server.open_as_application())?.into(),
         };
         Ok(Rc::clone(self.client.insert(client)))
     }

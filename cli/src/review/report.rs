@@ -11,6 +11,9 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
 
+/// The most unchanged files that a report lists. More would bury the changed ones, so its last line only counts them.
+const LISTED_UNCHANGED: usize = 10;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum ReportFormat {
     Text,
@@ -96,10 +99,13 @@ impl ReportFlags {
     /// more than a warning.
     pub(crate) fn conclude(&self, reports: &[SchemaReport], output: Output) -> Result<(), Failure> {
         let shown = reports.iter().filter(|report| !self.quiet || report.all_findings().next().is_some());
+        let lists_unchanged =
+            self.verbose || reports.iter().filter(|report| report.is_unaffected()).count() <= LISTED_UNCHANGED;
         match output {
             Output::Json => output.show(&shown.map(|report| json!(report)).collect::<Value>(), "")?,
             Output::Table if reports.len() > 1 => {
                 // A break in a shared file would otherwise be lost among the lines of its importers.
+                let shown = shown.filter(|report| lists_unchanged || !report.is_unaffected());
                 let (causes, others): (Vec<_>, Vec<_>) = shown.partition(|report| report.explains_others());
                 let lines = causes.into_iter().chain(others).flat_map(|report| report.lines_among_many(self.style()));
                 print_lines(lines.chain((!self.quiet).then(|| total(reports))))?;

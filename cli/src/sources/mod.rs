@@ -5,7 +5,8 @@ use crate::failure::Failure;
 use crate::subjects::{ProjectFlags, SubjectArgument, SubjectResolver, VersionName, parse_version};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use registrar_client::calls;
+use registrar_api::SchemaString;
+use registrar_client::{RegistryClient, Whole, calls};
 use registrar_model::SchemaType;
 use registrar_schema_files::{FileSearch, Glob, LinkedSchema, Project, SchemaSet, registered};
 use std::path::{Path, PathBuf};
@@ -70,7 +71,9 @@ impl FromStr for SchemaSource {
                 Self::Subject(subject, Some(version))
             }
             Some(("id", id)) => Self::Id(id.parse().map_err(|_| "not id:NUMBER")?),
-            _ if text.contains('@') && parse_version(text).is_ok() && !Path::new(text).exists() => {
+            _ if (text.starts_with(":.") || (text.contains('@') && parse_version(text).is_ok()))
+                && !Path::new(text).exists() =>
+            {
                 Self::Subject(text.parse()?, None)
             }
             _ => Self::Path(text.into()),
@@ -83,6 +86,28 @@ impl SchemaSource {
         match self {
             Self::Path(path) | Self::Git { path, .. } => Some(path),
             Self::Subject(..) | Self::Id(_) => None,
+        }
+    }
+
+    /// Reads the registered schema that this source names, and returns it with its name for messages. Fails for files.
+    pub(crate) async fn fetch(
+        &self,
+        client: &RegistryClient,
+        project: &Project,
+    ) -> Result<(Whole<SchemaString<'static>>, String), Failure> {
+        let resolver = SubjectResolver::new(client, project);
+        match self {
+            Self::Subject(name, version) => {
+                let (subject, version) = resolver.versioned(name, *version).await?;
+                let version = version.unwrap_or_default();
+                let found = client.schema(calls::version(&subject, version).read_as()).await;
+                Ok((subject.or_suggest(client, found).await?, format!("subject:{subject}@{version}")))
+            }
+            Self::Id(id) => {
+                let call = calls::schema_by_id(*id).with_each("subject", resolver.scope());
+                Ok((client.schema(call).await?, format!("id:{id}")))
+            }
+            Self::Path(path) | Self::Git { path, .. } => Err(format!("{} is not in a registry", path.display()).into()),
         }
     }
 }
@@ -101,21 +126,10 @@ impl SourceFlags {
         match source {
             SchemaSource::Path(path) => Ok(search.on_disk(path)?.filled(path)?),
             SchemaSource::Git { revision, path } => Ok(search.at_revision(revision, path)?.filled(path)?),
-            SchemaSource::Subject(name, version) => {
+            SchemaSource::Subject(..) | SchemaSource::Id(_) => {
                 let client = self.server.open().await?;
-                let resolver = SubjectResolver::new(&client, &search.project);
-                let (subject, version) = resolver.versioned(name, *version).await?;
-                let version = version.unwrap_or_default();
-
-                let call = calls::version(&subject, version).read_as();
-                let found = registered::fetch(&client, call, format!("subject:{subject}@{version}")).await;
-                subject.or_suggest(&client, found.map(SchemaSet::of)).await
-            }
-            SchemaSource::Id(id) => {
-                let client = self.server.open().await?;
-                let scope = SubjectResolver::new(&client, &search.project).scope();
-                let call = calls::schema_by_id(*id).with_each("subject", scope);
-                Ok(SchemaSet::of(registered::fetch(&client, call, format!("id:{id}")).await?))
+                let (version, label) = source.fetch(&client, &search.project).await?;
+                Ok(SchemaSet::of(registered::linked(&client, version.typed, label).await?))
             }
         }
     }

@@ -70,9 +70,13 @@ pub(crate) async fn note_missed(client: &RegistryClient, setting: &ContextSettin
     // From here on, each scope is named in full.
     client.keep_to_default_context();
     let missed = Box::pin(setting.find_missed(client)).await;
+    warn_of_missed(setting, &missed)
+}
 
+/// Warns of the subjects or contexts that a context's setting misses. Returns whether it has named any.
+pub(crate) fn warn_of_missed(setting: &ContextSetting<'_>, missed: &MissedScopes) -> bool {
     if !missed.scopes.is_empty() {
-        note(&format!("warning: {}", describe_missed(setting, &missed)));
+        note(&format!("warning: {}", describe_missed(setting, missed)));
     }
     if let Some(gap) = &missed.gap {
         let why = match gap {

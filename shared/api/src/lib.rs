@@ -66,7 +66,7 @@ pub use server::{
 };
 pub use states::{SubjectSummary, VersionState};
 pub use subject_lists::{Importer, SubjectDetails};
-pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, VersionUsage};
+pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, UNCOUNTED_USAGE, VersionUsage};
 pub use write::to_json;
 
 /// A string in a response: borrowed when the server writes it, owned when a client reads it.

@@ -65,6 +65,15 @@ pub struct SubjectSummary<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Mode"))]
     pub mode: Option<Text<'a>>,
+    /// True if the level is the subject's own; left out if it is inherited.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub own_level: bool,
+    /// True if the mode is the subject's own; left out if it is inherited.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub own_mode: bool,
+    /// The values of the latest version's metadata properties `owner` and `owner_…` that are not sensitive.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub owners: Vec<String>,
     /// True if the server has obeyed the query parameter `deletedWithSubject`, so that `deletedVersions` has only the
     /// versions of the subject's last delete.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -33,6 +33,17 @@ pub struct SubjectDetails<'a> {
     /// When the highest version was registered, or last deleted or undeleted, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ts: Option<u64>,
+    /// Whether the level is the subject's own, and not inherited; absent if `compatibilityLevel` is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub own_level: Option<bool>,
+    /// Whether the mode is the subject's own, and not inherited; absent if `mode` is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub own_mode: Option<bool>,
+    /// The values of the metadata properties `owner` and `owner_…` that are not sensitive, in the version that
+    /// `schemaType` describes. Absent unless the request asks for them, and if the metadata cannot be decrypted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "Vec<String>"))]
+    pub owners: Option<Vec<String>>,
 }
 
 impl SubjectDetails<'_> {

@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 
 /// The header that keeps a request out of the server's records of schema usage and of refused requests.
 pub const UNCOUNTED_HEADER: &str = "x-registrar-uncounted";
+/// The value of [`UNCOUNTED_HEADER`] with which a refusal of the request is still recorded.
+pub const UNCOUNTED_USAGE: &str = "usage";
 
 /// When each version of a subject was last fetched. A day is given as the milliseconds since 1970 at which it begins in
 /// UTC.

@@ -49,11 +49,22 @@ impl RegistryClient {
         if is_unknown_route(response) { Err(needs_registrar(&call.path, response)) } else { self.read(call, response) }
     }
 
-    /// Marks all requests to a remote registry, so that it does not count this tool's fetches as uses of a schema.
+    /// Marks all requests to a remote registry, so that it records them neither as uses of a schema nor as refusals.
     #[must_use]
-    pub fn uncounted(mut self) -> Self {
+    pub fn uncounted(self) -> Self {
+        self.with_uncounted_header("true")
+    }
+
+    /// Marks all requests to a remote registry as those of a tool, which is no producer or consumer of the schemas that
+    /// it reads. Refusals are still recorded.
+    #[must_use]
+    pub fn for_tool(self) -> Self {
+        self.with_uncounted_header(registrar_api::UNCOUNTED_USAGE)
+    }
+
+    fn with_uncounted_header(mut self, value: &'static str) -> Self {
         if let Self::Remote(remote) = &mut self {
-            remote.headers.insert(registrar_api::UNCOUNTED_HEADER, http::HeaderValue::from_static("true"));
+            remote.headers.insert(registrar_api::UNCOUNTED_HEADER, http::HeaderValue::from_static(value));
         }
         self
     }

@@ -131,7 +131,9 @@ impl Remote {
         let mut request = request.clone();
         *request.uri_mut() =
             format!("{base}{}", self.spelled(request.uri())).parse().map_err(|error| format!("{base}: {error}"))?;
-        request.headers_mut().extend(self.headers.clone());
+        for (name, value) in &self.headers {
+            request.headers_mut().entry(name).or_insert_with(|| value.clone());
+        }
         if let Some(credentials) = &self.credentials {
             credentials.apply(&mut request).await?;
         }

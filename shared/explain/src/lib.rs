@@ -12,6 +12,7 @@ mod advice;
 pub mod affected;
 pub mod browse;
 mod closed_all_of;
+mod contract_changes;
 mod declarations;
 mod edits;
 mod example_text;
@@ -38,6 +39,7 @@ pub mod violations;
 
 pub use accept_advice::{AcceptEntry, AcceptForm};
 pub use advice::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions, for_caller};
+pub use contract_changes::{Contract, contract_changes};
 pub use declarations::Declarations;
 pub use explanation::{Example, ExampleSearch, Explanation, Explanations, Version};
 pub use fix::{Fix, FixCaveat, with_line_breaks};

@@ -28,6 +28,14 @@ impl Metadata {
         self.properties.get(&JavaString::from(name)).map(String::as_str)
     }
 
+    /// Returns the values of the properties `owner` and `owner_…`, in this order, except those marked as sensitive.
+    #[doc(hidden)]
+    pub fn owners(&self) -> impl Iterator<Item = &str> {
+        let names_owner = |name: &str| name.split('_').next() == Some("owner");
+        let open = self.properties.iter().filter(|(name, _)| !self.sensitive.contains(name));
+        open.filter(move |(name, _)| names_owner(&name.0)).map(|(_, value)| value.as_str())
+    }
+
     /// Merges `right` into these metadata (rest-api.md §6.1 C4c). Where both have a path or a property, `right` wins.
     #[must_use]
     pub fn merged(mut self, right: &Self) -> Self {

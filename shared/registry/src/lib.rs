@@ -58,8 +58,8 @@ pub use key_registry::{
 pub use pending_response::{PendingResponse, ResponseCheck};
 pub use protocol::expectation::{Expectation, ExpectedId};
 pub use reading::{
-    FoundVersion, Importer, ImporterCursor, ImporterPage, ImportersQuery, ImportingVersions, SchemaAddress,
-    SearchQuery, SubjectDetails, UsedVersion, WholeSchema,
+    FoundVersion, Importer, ImporterCursor, ImporterPage, ImportersQuery, ImportingVersions, ListedOwners, OwnSettings,
+    SchemaAddress, SearchQuery, SubjectDetails, UsedVersion, WholeSchema,
 };
 pub use registering::{PendingSchema, PendingWrites, Validation, ViolationLog};
 pub use registrar_content_rules::{PRESETS, Preset, Violation};

@@ -12,6 +12,8 @@ use std::path::PathBuf;
 
 pub(crate) const IMPORT: &str = "IMPORT";
 pub(crate) const LEVEL: &str = "compatibilityLevel";
+pub(crate) const AUDIT_EVENTS: &str = "audit events";
+pub(crate) const TIMES_AND_AUTHORS: &str = "times and authors (see --complete)";
 
 /// The kinds of settings that a subject or context can have, in the order in which an import writes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -135,9 +137,15 @@ impl Inventory {
         }
     }
 
-    /// Returns a line for the user about each kind of thing that is left out, such as "not copied: exporters: 2".
+    /// Returns a line for the user about each kind of thing that is left out, such as "not copied: exporters: 2". What
+    /// every copy without `--complete` lacks gets no line.
     pub(crate) fn not_copied(&self) -> impl Iterator<Item = String> {
-        self.left_out.iter().map(|(what, count)| format!("not copied: {what}: {count}"))
+        let is_ordinary = self.left_out.contains_key(TIMES_AND_AUTHORS);
+        let is_expected = move |what: &str| is_ordinary && [TIMES_AND_AUTHORS, AUDIT_EVENTS].contains(&what);
+        self.left_out
+            .iter()
+            .filter(move |(what, _)| !is_expected(what))
+            .map(|(what, count)| format!("not copied: {what}: {count}"))
     }
 
     pub(crate) fn entries_of(&self, kind: EntryKind) -> impl Iterator<Item = (&EntryKey, &Value)> {

@@ -169,13 +169,14 @@ def test_a_missing_git_is_named_with_its_cure(registrar, tmp_path):
     assert "--git needs Git" in said(registrar("check", "--git", "main", env={"PATH": str(tmp_path)}), 1)
 
 
-def test_a_copy_of_one_subject_does_not_mention_the_audit_trail(orders, online, serve):
+def test_an_ordinary_copy_names_the_audit_trail_only_in_its_json(orders, online, serve):
     for flags, is_mentioned in (("", True), ("--only orders-value", False)):
-        assert ("audit events" in said(orders(f"import --from {online.url} --url {serve().url} {flags}"))) == is_mentioned
+        done = orders(f"import --from {online.url} --url {serve().url} {flags} --json")
+        assert "audit events" not in done.stderr and ("audit events" in said(done)) == is_mentioned
 
 
-def test_push_only_counts_the_subjects_of_other_projects(orders, tmp_path):
+def test_push_names_the_subjects_of_other_projects_only_on_request(orders, tmp_path):
     for name in "abc":
         said(orders(f"register {name} 1.avsc"))
     write(tmp_path, {"registrar.toml": 'roots = ["own"]', "own/a.avsc": record("Own")})
-    assert "which stay: 4;" in said(orders("push")) and "which stay: a, b, c, orders-value" in said(orders("push --verbose"))
+    assert "which stay" not in said(orders("push")) and "which stay: a, b, c, orders-value" in said(orders("push --verbose"))

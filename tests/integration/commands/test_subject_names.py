@@ -33,10 +33,8 @@ def help_texts(*words):
     text = subprocess.check_output([binary(), *words, "--help"], text=True, env={})
     yield " ".join(words), text
 
-    listed = re.search(r"^Commands:\n(.*?)\n\n", text, re.M | re.S)
-    groups = re.search(r"^More commands.*?\n(.*?)\n\n", text, re.M | re.S)
-    grouped = re.findall(r" ([a-z][\w-]*)", groups[1] if groups else "")
-    for command in re.findall(r"^  ([a-z][\w-]*)", listed[1] if listed else "", re.M) + grouped:
+    listed = re.search(r"^Commands:\n(.*?)\n\n(?:Options|Arguments):", text, re.M | re.S)
+    for command in re.findall(r"^  ([a-z][\w-]*)", listed[1] if listed else "", re.M):
         if command != "help":
             yield from help_texts(*words, command)
 

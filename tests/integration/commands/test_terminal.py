@@ -41,7 +41,7 @@ def test_only_the_edited_file_and_a_total_are_shown(person, online, tmp_path, co
     *shown, total = person(command, "--git", "main")
     assert re.findall(r"f\d+.proto", "".join(shown)) == ["f0.proto"] and total == f"12 schemas: 1 {verdict}, 11 unchanged"
     piped = said(online(command, "--git", "main"))
-    assert (piped.count(f": {verdict}"), piped.count(": unchanged")) == (1, 11) and piped.splitlines()[-1] == total
+    assert (piped.count(f": {verdict}"), piped.count(": unchanged")) == (1, 0) and piped.splitlines()[-1] == total
 
 
 @pytest.mark.parametrize("seed", range(4))

@@ -214,8 +214,9 @@ def test_a_named_copy_is_not_left_out_in_silence(online, pulled_copy):
 
 
 def test_init_puts_the_push_of_pulled_protobuf_before_normalizing_producers(online, pulled_copy):
-    assert "push first, and set normalize.schemas=true only if `push` does not warn" in said(online("init"))
-    assert "producers with normalize.schemas=true do not find pay.proto" in said(online("push"))
+    assert "push first, and set normalize.schemas=true only if `push --verbose` does not warn" in said(online("init"))
+    assert "producers with normalize.schemas=true do not find pay.proto" in said(online("push", "--verbose"))
+    assert "normalize.schemas" not in said(online("push"))
 
 
 def test_the_project_of_an_earlier_release_only_gets_further_rules(online, registry, tmp_path):

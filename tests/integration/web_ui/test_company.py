@@ -71,7 +71,7 @@ class Visitor:
                 found.append((subject_of(row), *cells))
             pages = re.search(f'aria-label="Pages: {label}".*?</nav>', page)
             following = pages and re.search(r'rel="next" href="/ui/(.*?)"', pages[0])
-            address = following and html.unescape(following[1])
+            address = following and html.unescape(following[1]).partition("#")[0]
         return found
 
 
@@ -118,7 +118,7 @@ def test_the_list_has_each_subject_with_its_details(visitor):
     columns = ("subject", "schemaType", "compatibilityLevel", "versionCount", "state")
     assert sorted(tuple(row[column] for column in columns) for row in visitor.json("subjects", "--details")) == expected
 
-    shown = [(subject, kind, level, int(versions)) for subject, _, kind, level, versions, _ in visitor.rows("subjects", "Subjects")]
+    shown = [(subject, kind, level.split()[0], int(versions)) for subject, _, kind, level, versions, *_ in visitor.rows("subjects", "Subjects")]
     assert sorted(shown) == [(subject, TYPE_NAMES[kind], level, versions) for subject, kind, level, versions, _ in expected]
     assert total(visitor, "subjects").startswith(count(len(live)))
 
@@ -213,8 +213,8 @@ def test_importers_are_current_or_behind(visitor):
     address = f"subject?subject={MONEY}&view=references"
     assert summary in text_of(visitor.page(address))
     for label, expected in [("Importers that are behind", behind), ("Current importers", current)]:
-        shown = [(subject, version, imported) for subject, _, version, imported in visitor.rows(address, label)]
-        assert shown == [(subject, f"version {version}", f"version {imported}") for subject, version, imported in expected]
+        shown = [(subject, version, imported) for subject, _, version, imported, _ in visitor.rows(address, label)]
+        assert shown == [(subject, f"version {version}", f"version {imported}") for subject, version, imported in sorted(expected)]
 
 
 def test_a_change_of_state_says_how_many_subjects_import_the_version(visitors):

@@ -12,6 +12,11 @@ pub fn details() -> Call<Vec<SubjectDetails<'static>>> {
     Call::new(Method::GET, "/x/subjects", None)
 }
 
+/// Lists subjects as [`details`] does, and with their owners. For those, the registry must read large schemas.
+pub fn details_with_owners() -> Call<Vec<SubjectDetails<'static>>> {
+    details().flag("owners", true)
+}
+
 /// Lists the subjects whose latest version refers to `subject`, each with the version that it refers to.
 pub fn importers(subject: impl Display) -> Call<Vec<Importer<'static>>> {
     Call::new(Method::GET, format!("/x/subjects/{}/importers", encoded(subject)), None)

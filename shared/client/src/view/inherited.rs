@@ -82,7 +82,7 @@ fn end_of_inheritance_note(scope: &str, copied_names: &[&str]) -> String {
 
 /// Asks whether the registry inherits each option of a configuration separately. One that does not say counts as no,
 /// and so gets copies of the inherited options, which weaken nothing.
-pub(crate) async fn inherits_each_option<T: Transport>(registry: &T) -> Result<bool, T::Error> {
+pub async fn inherits_each_option<T: Transport>(registry: &T) -> Result<bool, T::Error> {
     let response = registry.respond(&calls::deployment()).await?;
     Ok(serde_json::from_slice::<Value>(response.body()).is_ok_and(|deployment| deployment["inheritsConfig"] == true))
 }

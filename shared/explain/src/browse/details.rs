@@ -1,16 +1,16 @@
 //! Reads the details of many subjects from `GET /x/subjects`, and filters and sorts by them.
 
+use super::names::name_sort_key;
 use super::paged::{ListPart, read_list};
 use registrar_api::SubjectDetails;
-use registrar_client::{Transport, calls};
-use registrar_model::{Level, SchemaType, Subject};
-use std::cmp::Ordering;
+use registrar_client::{Call, Transport};
+use registrar_model::{Level, Mode, SchemaType, Subject};
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
 /// The length of a URL after which no further subject is added to it. Gateways take about 8,000 bytes.
 const URL_BYTES: usize = 4_500;
 
-/// A subject's format, number of versions, level, state and last change, as the registry has sent them.
+/// A subject's format, number of versions, settings, state, last change and owners, as the registry has sent them.
 pub type Details = SubjectDetails<'static>;
 
 /// The state of a subject, by which a list can be filtered. It is that of its latest version.
@@ -27,6 +27,29 @@ pub enum SubjectState {
     Deleted,
 }
 
+/// A setting that a subject has for itself and does not inherit, by which a list can be filtered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "lowercase", ascii_case_insensitive)]
+pub enum OwnSetting {
+    /// The compatibility level.
+    Level,
+    /// The mode.
+    Mode,
+    /// The level or the mode.
+    Any,
+}
+
+impl OwnSetting {
+    /// Whether a subject has this setting, or `None` if the caller may not read that.
+    fn is_had_by(self, details: &Details) -> Option<bool> {
+        match (self, details.own_level, details.own_mode) {
+            (Self::Level, own, _) | (Self::Mode, _, own) => own,
+            (Self::Any, Some(true), _) | (Self::Any, _, Some(true)) => Some(true),
+            (Self::Any, level, mode) => level.and(mode),
+        }
+    }
+}
+
 /// What a subject's details must be for the subject to be listed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DetailsFilter {
@@ -36,6 +59,10 @@ pub struct DetailsFilter {
     pub schema_type: Option<SchemaType>,
     /// The state of the subject.
     pub state: Option<SubjectState>,
+    /// The mode in force.
+    pub mode: Option<Mode>,
+    /// The setting that the subject must have for itself.
+    pub own: Option<OwnSetting>,
 }
 
 impl DetailsFilter {
@@ -44,18 +71,27 @@ impl DetailsFilter {
         self == Self::default()
     }
 
-    /// Whether a subject passes. One whose level the caller may not read has no level to match.
+    /// Whether a subject passes. One whose settings the caller may not read has none to match.
     pub fn passes(self, details: &Details) -> bool {
-        self.level.is_none_or(|level| details.compatibility_level.as_deref() == Some(level.name()))
-            && self.schema_type.is_none_or(|format| details.schema_type.as_deref() == Some(format.name()))
-            && self.state.is_none_or(|state| details.state.parse() == Ok(state))
+        self.verdicts(details).all(|verdict| verdict == Some(true))
     }
 
-    /// Counts the subjects that the filter cannot judge, because the caller may not read their level.
+    /// Counts the subjects that the filter cannot judge, because the caller may not read their settings.
     pub fn count_unjudged<'a>(self, subjects: impl IntoIterator<Item = &'a Details>) -> usize {
-        let by_the_rest = Self { level: None, ..self };
-        let is_unjudged = |details: &&Details| details.compatibility_level.is_none() && by_the_rest.passes(details);
-        if self.level.is_some() { subjects.into_iter().filter(is_unjudged).count() } else { 0 }
+        let may_pass = |details: &&Details| self.verdicts(details).all(|verdict| verdict != Some(false));
+        subjects.into_iter().filter(may_pass).filter(|details| !self.passes(details)).count()
+    }
+
+    /// Returns for each condition whether the subject meets it, or `None` if that is hidden from the caller.
+    fn verdicts(self, details: &Details) -> impl Iterator<Item = Option<bool>> {
+        let verdicts = [
+            self.level.map(|level| details.compatibility_level.as_deref().map(|name| name == level.name())),
+            self.mode.map(|mode| details.mode.as_deref().map(|name| name == mode.name())),
+            self.own.map(|own| own.is_had_by(details)),
+            self.schema_type.map(|format| Some(details.schema_type.as_deref() == Some(format.name()))),
+            self.state.map(|state| Some(details.state.parse() == Ok(state))),
+        ];
+        verdicts.into_iter().flatten()
     }
 }
 
@@ -83,26 +119,30 @@ impl SortColumn {
         matches!(self, Self::Versions | Self::Change)
     }
 
-    /// Compares two subjects by this column.
-    pub fn order(self, is_descending: bool, one: &Details, other: &Details) -> Ordering {
-        let (one, other) = if is_descending { (other, one) } else { (one, other) };
+    /// Returns a text by which a subject is sorted in this column. Unlike the details, it fits into a page's cursor.
+    pub fn sort_key(self, details: &Details) -> String {
         match self {
-            Self::Name => Subject::parse(&one.subject).cmp(&Subject::parse(&other.subject)),
-            Self::Type => one.schema_type.cmp(&other.schema_type),
-            Self::Level => one.compatibility_level.cmp(&other.compatibility_level),
-            Self::Versions => one.version_count.cmp(&other.version_count),
-            Self::State => one.state.cmp(&other.state),
-            Self::Change => one.ts.cmp(&other.ts),
+            Self::Name => name_sort_key(&Subject::parse(&details.subject)),
+            Self::Type => details.schema_type.as_deref().unwrap_or_default().to_owned(),
+            Self::Level => details.compatibility_level.as_deref().unwrap_or_default().to_owned(),
+            Self::Versions => format!("{:020}", details.version_count),
+            Self::State => details.state.to_string(),
+            Self::Change => format!("{:020}", details.ts.unwrap_or_default()),
         }
     }
 }
 
-/// Reads the details of these subjects, in their order. One that has no versions any more is left out.
-pub async fn details_by_name<R: Transport>(registry: &R, subjects: &[&Subject]) -> Result<Vec<Details>, R::Error> {
+/// Reads the details of these subjects, in their order. One that has no versions any more is left out. `list` is the
+/// request for the list, which says whether it has the owners.
+pub async fn details_by_name<R: Transport>(
+    registry: &R,
+    list: &Call<Vec<Details>>,
+    subjects: &[&Subject],
+) -> Result<Vec<Details>, R::Error> {
     let mut details = Vec::with_capacity(subjects.len());
     let mut rest = subjects.iter().peekable();
     while rest.peek().is_some() {
-        let mut call = calls::subject_lists::details();
+        let mut call = list.clone();
         while call.path.len() < URL_BYTES
             && let Some(subject) = rest.next()
         {
@@ -117,10 +157,11 @@ pub async fn details_by_name<R: Transport>(registry: &R, subjects: &[&Subject]) 
 /// Reads the details of the subjects that a `subjectPrefix` selects, but stops after the page with the `most`th.
 pub async fn details_by_prefix<R: Transport>(
     registry: &R,
+    list: Call<Vec<Details>>,
     prefix: Option<&str>,
     with_deleted: bool,
     most: usize,
 ) -> Result<ListPart<Details>, R::Error> {
-    let call = calls::subject_lists::details().with_each("subjectPrefix", prefix).flag("deleted", with_deleted);
+    let call = list.with_each("subjectPrefix", prefix).flag("deleted", with_deleted);
     read_list(registry, call, None, |items, _| items.len() >= most).await
 }

@@ -1,9 +1,12 @@
-//! Turns the versions that import a subject into its importing subjects, and says which of those are behind.
+//! Turns the versions that import a subject into its importing subjects, and says which of those are behind
+//! and who owns them.
 
+use super::details::details_by_name;
 use super::version_ranges::VersionRanges;
 use registrar_api::Importer;
-use registrar_client::{Call, calls};
+use registrar_client::{Call, Transport, calls};
 use registrar_model::Subject;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt;
 
@@ -29,6 +32,55 @@ pub struct ImportStatus<'a> {
 impl fmt::Display for ImportStatus<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} current, {} behind", self.current.len(), self.behind.len())
+    }
+}
+
+/// The owners of importing subjects, by the subjects' names.
+#[derive(Clone, Debug, Default)]
+pub struct ImporterOwners(BTreeMap<Subject, Vec<String>>);
+
+/// How many of a subject's importers one owner has.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct OwnerCount<'a> {
+    /// The owner, or `None` for the subjects that have none.
+    pub owner: Option<&'a str>,
+    /// The number of the owner's subjects that import the latest version.
+    pub current: usize,
+    /// The number of the owner's subjects that import an earlier version.
+    pub behind: usize,
+}
+
+impl ImporterOwners {
+    /// Reads the owners of the latest versions of `importers`.
+    pub async fn read<R: Transport>(registry: &R, importers: &[&Importer<'_>]) -> Result<Self, R::Error> {
+        let subjects: Vec<_> = importers.iter().map(|importer| Subject::parse(&importer.subject)).collect();
+        let subjects: Vec<_> = subjects.iter().collect();
+        let details = details_by_name(registry, &calls::subject_lists::details_with_owners(), &subjects).await?;
+        Ok(Self(
+            details.into_iter().map(|one| (Subject::parse(&one.subject), one.owners.unwrap_or_default())).collect(),
+        ))
+    }
+
+    /// Returns the owners of an importer.
+    pub fn of(&self, importer: &Importer<'_>) -> &[String] {
+        self.0.get(&Subject::parse(&importer.subject)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Counts the importers by their first owner, since the others are mostly its addresses. The owners with the most
+    /// importers come first, and the subjects without one last.
+    pub fn count(&self, status: &ImportStatus<'_>) -> Vec<OwnerCount<'_>> {
+        let owner_of = |importer: &Importer<'_>| self.of(importer).first().map(String::as_str);
+        let mut counts = BTreeMap::<_, OwnerCount<'_>>::new();
+        for importer in &status.current {
+            counts.entry(owner_of(importer)).or_default().current += 1;
+        }
+        for importer in &status.behind {
+            counts.entry(owner_of(importer)).or_default().behind += 1;
+        }
+
+        let mut counts: Vec<_> = counts.into_iter().map(|(owner, count)| OwnerCount { owner, ..count }).collect();
+        counts.sort_by_key(|count| (count.owner.is_none(), Reverse(count.current + count.behind)));
+        counts
     }
 }
 

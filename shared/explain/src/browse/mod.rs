@@ -10,9 +10,11 @@ mod names;
 mod paged;
 mod version_ranges;
 
-pub use details::{Details, DetailsFilter, SortColumn, SubjectState, details_by_name, details_by_prefix};
+pub use details::{Details, DetailsFilter, OwnSetting, SortColumn, SubjectState, details_by_name, details_by_prefix};
 pub use found::{FoundSubject, SchemaSearch};
-pub use importers::{ImportStatus, ImportingSubject, by_subject, importers_call, latest_imports};
-pub use names::{NameMatch, NameQuery, first_segment, is_streams_internal};
+pub use importers::{
+    ImportStatus, ImporterOwners, ImportingSubject, OwnerCount, by_subject, importers_call, latest_imports,
+};
+pub use names::{NameMatch, NameQuery, first_segment, is_streams_internal, name_sort_key};
 pub use paged::{ListPart, read_list, read_list_if_offered};
 pub use version_ranges::VersionRanges;

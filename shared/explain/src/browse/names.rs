@@ -93,20 +93,42 @@ impl NameQuery {
         self.typing_errors(&uniform_name).map(|_| NameMatch::NearMiss)
     }
 
-    /// Returns the subjects that match, the best first, and near misses by their number of errors. Among equal matches, Kafka Streams' internal subjects come
-    /// last, and the default context comes first. The subject that is listed under exactly the typed text leads.
+    /// Returns the subjects that match, in the order of [`Self::sort_key`].
     pub fn rank(&self, subjects: impl IntoIterator<Item = Subject>) -> Vec<(Subject, NameMatch)> {
         let matching = subjects.into_iter().filter_map(|subject| self.matches(&subject).map(|kind| (subject, kind)));
         let mut ranked: Vec<_> = matching.collect();
-        ranked.sort_by_cached_key(|(subject, kind)| {
-            let is_key_of_topic = *kind == NameMatch::Exact && subject.name().ends_with("-key");
-            let is_elsewhere = !subject.context().is_default();
-            let place = (is_streams_internal(subject), is_elsewhere, subject.context().clone());
-            let errors = (*kind == NameMatch::NearMiss)
-                .then(|| self.typing_errors(&with_uniform_punctuation(&subject.name().to_lowercase())));
-            (!self.is_listed_name_of(subject), *kind, errors, place, is_key_of_topic, subject.name().to_owned())
-        });
+        ranked.sort_by_cached_key(|(subject, kind)| self.sort_key(subject, *kind));
         ranked
+    }
+
+    /// Returns a text by which the best matches sort first. The subject that is listed under exactly the typed text
+    /// leads. Near misses go by their number of errors, and a whole topic precedes a part of a name. Among equal
+    /// matches, Kafka Streams' internal subjects come last, and the default context comes first.
+    pub fn sort_key(&self, subject: &Subject, kind: NameMatch) -> String {
+        let mut errors = 0;
+        let mut is_part = false;
+        if kind == NameMatch::NearMiss {
+            let name = with_uniform_punctuation(&subject.name().to_lowercase());
+            errors = self.typing_errors(&name).unwrap_or_default();
+            is_part = distance_within(topic_of(&name), &self.words, errors).is_none();
+        }
+
+        let is_key_of_topic =
+            subject.name().ends_with("-key") && (kind == NameMatch::Exact || (errors > 0 && !is_part));
+        let [is_other, is_part, is_internal, is_elsewhere, is_key_of_topic] = [
+            !self.is_listed_name_of(subject),
+            is_part,
+            is_streams_internal(subject),
+            !subject.context().is_default(),
+            is_key_of_topic,
+        ]
+        .map(u8::from);
+        let context = subject.context().as_str();
+        format!(
+            "{is_other}{}{errors}{is_part}{is_internal}{is_elsewhere}{context} {is_key_of_topic}{}",
+            kind as u8,
+            subject.name()
+        )
     }
 
     fn is_listed_name_of(&self, subject: &Subject) -> bool {
@@ -171,6 +193,11 @@ fn topic_of(name: &str) -> &str {
     name.strip_suffix("-value").or_else(|| name.strip_suffix("-key")).unwrap_or(name)
 }
 
+/// Returns a text by which subjects sort by their context, with the default one first, and then by their name.
+pub fn name_sort_key(subject: &Subject) -> String {
+    format!("{} {}", subject.context().as_str(), subject.name())
+}
+
 /// Whether a subject belongs to a topic that Kafka Streams has created for itself, judging by its name.
 pub fn is_streams_internal(subject: &Subject) -> bool {
     let topic = topic_of(subject.name());
@@ -211,6 +238,12 @@ mod tests {
         names.extend(["payments-value", "borderline"]);
         names.sort_unstable();
         assert_eq!(ranked("orders", &names), expected);
+    }
+
+    #[test]
+    fn a_mistyped_topic_precedes_the_names_that_only_contain_it() {
+        let names = ["identity.user.created-value", "user-created-value", "user-key", "user-value"];
+        assert_eq!(ranked("uesr", &names), ["user-value", "user-key", names[0], names[1]]);
     }
 
     #[test]

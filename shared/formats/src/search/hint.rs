@@ -92,9 +92,13 @@ fn places(token: u64, length: usize) -> impl Iterator<Item = (usize, u8)> {
 
 impl SearchTerms {
     /// Whether a schema of `subject` may match the search, judging only by the subject's name and by `hint`, the Bloom
-    /// filter of the schema's words. If not, [`SearchTerms::matches`] would find nothing in it.
+    /// filter of the schema's words. If not, [`SearchTerms::matches`] would find nothing in it. A filter cannot
+    /// prove that a schema has a word, so a negated term rules nothing out here, unless it is about the subject.
     pub fn may_match(&self, subject: &str, hint: &[u8]) -> bool {
-        self.0.iter().all(|term| match term.kind {
+        if self.negated_of(TermKind::Subject).any(|term| term.names(subject)) {
+            return false;
+        }
+        self.wanted.iter().all(|term| match term.kind {
             TermKind::Subject => term.names(subject),
             TermKind::Word => may_have(hint, term) || term.is_in(subject),
             _ => may_have(hint, term),

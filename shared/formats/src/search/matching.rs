@@ -69,14 +69,25 @@ impl SearchTerms {
         steps: &mut PathSteps,
     ) -> Result<Option<Matches>, SchemaError> {
         let is_owner = |term: &Term| owners(content).any(|owner| term.names(owner));
-        if !self.of(TermKind::Subject).all(|term| term.names(subject)) || !self.of(TermKind::Owner).all(is_owner) {
+        let is_subject = |term: &Term| term.names(subject);
+        let is_wanted = self.of(TermKind::Subject).all(is_subject) && self.of(TermKind::Owner).all(is_owner);
+        let is_excluded =
+            self.negated_of(TermKind::Subject).any(is_subject) || self.negated_of(TermKind::Owner).any(is_owner);
+        if !is_wanted || is_excluded {
             return Ok(None);
+        }
+
+        let owners = owners(content).map(str::to_owned).collect();
+        if !self.needs_text() {
+            return Ok(Some(Matches { owners, ..Matches::default() }));
         }
 
         let tree = name_tree(content)?;
         let mut judge = EntityJudge { tree: &tree, content, steps };
         let Some(mut entities) = judge.select_entities(self)? else { return Ok(None) };
-        let Some(exact_matches) = judge.match_words(self, subject, &mut entities)? else { return Ok(None) };
+        let Some(mut exact_matches) = judge.match_words(self, subject, &mut entities)? else { return Ok(None) };
+        let Some(entities) = judge.without_negated(self, subject, entities)? else { return Ok(None) };
+        exact_matches.retain(|position| entities.contains(position));
 
         let mut matches = Matches { count: entities.len(), ..Matches::default() };
         for &position in exact_matches.iter().chain(entities.difference(&exact_matches)).take(MAX_SHOWN) {
@@ -84,7 +95,7 @@ impl SearchTerms {
                 matches.shown.extend(judge.entity(position)?);
             }
         }
-        Ok(Some(Matches { owners: owners(content).map(str::to_owned).collect(), ..matches }))
+        Ok(Some(Matches { owners, ..matches }))
     }
 }
 
@@ -92,6 +103,13 @@ impl SearchTerms {
 fn consists_of_words(name: &str, words: &[&Term]) -> bool {
     let letters = name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase);
     letters.eq(words.iter().flat_map(|word| word.text.chars()))
+}
+
+/// Whether the `negated` term is a `field:` term that cannot mean a field which the search selects, as in
+/// `field:email -field:consent`. Just as two `field:` terms ask for two fields, it then asks that the schema lacks one.
+fn names_other_field(terms: &SearchTerms, negated: &Term) -> bool {
+    let mut fields = terms.of(TermKind::Field).peekable();
+    negated.kind == TermKind::Field && fields.peek().is_some() && !fields.any(|field| field.overlaps(negated))
 }
 
 /// Tests the types and fields of one schema against search terms. Each is identified by its position in `tree`.
@@ -106,28 +124,82 @@ impl<'a> EntityJudge<'a> {
     /// together. The set is empty if the search has no such term. Returns `None` if nothing matches, or if one of the
     /// `field:` terms matches no field.
     fn select_entities(&mut self, terms: &SearchTerms) -> Result<Option<BTreeSet<usize>>, SchemaError> {
-        let nodes = &self.tree.nodes;
         let Some(mut candidates) = self.initial_candidates(terms) else { return Ok(Some(BTreeSet::new())) };
 
         // Each further term narrows the candidates.
-        let has_doc_word = |index: usize, word: &Term| nodes[index].docs.iter().any(|doc| word.is_in(doc));
-        candidates.retain(|&index| terms.of(TermKind::Doc).all(|word| has_doc_word(index, word)));
-        for record in terms.of(TermKind::Record) {
-            candidates = retained(candidates, |index| self.is_within(index, record))?;
-        }
-        for tag_term in terms.of(TermKind::Tag) {
-            let patterns = self.metadata_tag_patterns(|tag| tag_term.names(tag));
-            let has_inline_tag = |index: usize| nodes[index].tags.iter().any(|tag| tag_term.names(tag));
-            candidates =
-                retained(candidates, |index| Ok(has_inline_tag(index) || !self.tags_at(index, &patterns)?.is_empty()))?;
+        for term in &terms.wanted {
+            if matches!(term.kind, TermKind::Doc | TermKind::Record | TermKind::Tag) {
+                candidates = self.matching(term, candidates)?;
+            }
         }
 
-        let has_each_field =
-            terms.of(TermKind::Field).all(|field| candidates.iter().any(|&index| self.is_field_named(index, field)));
-        if candidates.is_empty() || !has_each_field {
-            return Ok(None);
+        let selected = candidates.into_iter().collect();
+        Ok(self.has_each_field(terms, &selected).then_some(selected))
+    }
+
+    /// Whether `entities` has a field for each `field:` term, and is not empty.
+    fn has_each_field(&self, terms: &SearchTerms, entities: &BTreeSet<usize>) -> bool {
+        let has_field = |field| entities.iter().any(|&index| self.is_field_named(index, field));
+        !entities.is_empty() && terms.of(TermKind::Field).all(has_field)
+    }
+
+    /// Returns those of the sorted `positions` whose node matches `term`. A type matches a `field:` term if it has such
+    /// a field.
+    fn matching(&mut self, term: &Term, positions: Vec<usize>) -> Result<Vec<usize>, SchemaError> {
+        let nodes = &self.tree.nodes;
+        match term.kind {
+            TermKind::Subject | TermKind::Owner => Ok(Vec::new()),
+            TermKind::Record => retained(positions, |index| self.is_within(index, term)),
+            TermKind::Doc => retained(positions, |index| Ok(nodes[index].docs.iter().any(|doc| term.is_in(doc)))),
+            TermKind::Word => {
+                let with_word = self.with_word(term)?;
+                retained(positions, |index| Ok(with_word.binary_search(&index).is_ok()))
+            }
+            TermKind::Field => {
+                let fields = (0..nodes.len()).filter(|&index| self.is_field_named(index, term));
+                let named: BTreeSet<_> =
+                    fields.flat_map(|index| [Some(index), nodes[index].record]).flatten().collect();
+                retained(positions, |index| Ok(named.contains(&index)))
+            }
+            TermKind::Tag => {
+                let patterns = self.metadata_tag_patterns(|tag| term.names(tag));
+                let has_inline_tag = |index: usize| nodes[index].tags.iter().any(|tag| term.names(tag));
+                retained(positions, |index| {
+                    Ok(has_inline_tag(index)
+                        || (nodes[index].kind.is_some() && !self.tags_at(index, &patterns)?.is_empty()))
+                })
+            }
         }
-        Ok(Some(candidates.into_iter().collect()))
+    }
+
+    /// Removes from `entities`, which the other terms have selected, those that match a negated term. Returns `None` if
+    /// the schema then no longer matches. If no entities are selected, nothing in the schema may match such a term.
+    fn without_negated(
+        &mut self,
+        terms: &SearchTerms,
+        subject: &str,
+        mut entities: BTreeSet<usize>,
+    ) -> Result<Option<BTreeSet<usize>>, SchemaError> {
+        let has_selection = !entities.is_empty();
+        for group in terms.negated.chunk_by(|term, next| term.group == next.group) {
+            let mut excluded: Vec<_> = (0..self.tree.nodes.len()).collect();
+            for term in group {
+                excluded = self.matching(term, excluded)?;
+            }
+
+            // A plain word also matches what all entities share: the subject, an owner or a namespace.
+            let is_all_in = |text: &str| group.iter().all(|word| word.is_in(text));
+            let is_shared = group[0].kind == TermKind::Word
+                && (is_all_in(subject)
+                    || owners(self.content).any(is_all_in)
+                    || excluded.iter().any(|&index| self.tree.nodes[index].kind.is_none()));
+            let is_about_schema = !has_selection || names_other_field(terms, &group[0]);
+            if is_shared || (is_about_schema && !excluded.is_empty()) {
+                return Ok(None);
+            }
+            entities.retain(|index| excluded.binary_search(index).is_err());
+        }
+        Ok((!has_selection || self.has_each_field(terms, &entities)).then_some(entities))
     }
 
     /// Returns the positions of the entities that a search is about: the named fields for `field:`, all entities for

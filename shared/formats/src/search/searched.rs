@@ -1,7 +1,7 @@
 //! Extracts the parts of a schema that a search looks at: names, owners and tags. Indexing and matching both use this,
 //! so they agree.
 
-use registrar_model::{SchemaContent, SchemaType};
+use registrar_model::{Metadata, SchemaContent, SchemaType};
 
 use crate::name_tree::NameTree;
 use crate::{SchemaError, avro, json, protobuf};
@@ -17,11 +17,7 @@ pub(super) fn name_tree(content: &SchemaContent) -> Result<NameTree, SchemaError
 /// Returns the values of a schema's metadata properties `owner` and `owner_…`, except those marked as sensitive. A
 /// search looks at no other metadata property.
 pub(super) fn owners(content: &SchemaContent) -> impl Iterator<Item = &str> {
-    content.metadata.iter().flat_map(|metadata| {
-        let names_owner = |name: &str| name.split('_').next() == Some("owner");
-        let open = metadata.properties.iter().filter(|(name, _)| !metadata.sensitive.contains(name));
-        open.filter(move |(name, _)| names_owner(&name.0)).map(|(_, value)| value.as_str())
-    })
+    content.metadata.iter().flat_map(Metadata::owners)
 }
 
 /// Returns the tags in a schema's metadata, each as a pair of a path pattern, such as `**.email`, and the tag.

@@ -1,4 +1,4 @@
-//! Parses a search query, such as `field:email tag:PII`, into terms.
+//! Parses a search query, such as `field:email -tag:PII`, into terms.
 
 use std::fmt;
 
@@ -29,6 +29,8 @@ const KINDS: [(&str, TermKind); 6] = [
     ("owner", TermKind::Owner),
 ];
 
+const OPERATORS: [&str; 3] = ["NOT", "OR", "AND"];
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Term {
     pub(super) kind: TermKind,
@@ -44,7 +46,11 @@ pub(super) struct Term {
 
 /// A parsed search query, such as `field:email tag:PII`. It has 1 to 16 terms, and a schema must match all of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SearchTerms(pub(super) Vec<Term>);
+pub struct SearchTerms {
+    pub(super) wanted: Vec<Term>,
+    /// The terms that were written with a minus. Those of one group exclude only what matches all of them.
+    pub(super) negated: Vec<Term>,
+}
 
 /// Why a text is not a valid search. It prints as the end of a sentence, such as "has more than 1000 bytes".
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,7 +65,7 @@ impl fmt::Display for BadTerms {
 impl std::error::Error for BadTerms {}
 
 impl SearchTerms {
-    /// Reads terms such as `field:email tag:PII cust*`.
+    /// Reads terms such as `field:email -tag:PII cust*`.
     ///
     /// # Errors
     /// [`BadTerms`] names the wrong term, or the limit.
@@ -75,32 +81,68 @@ impl SearchTerms {
             is_quoted ^= letter == '"';
             letter.is_whitespace() && !is_quoted
         };
-        let mut terms = Vec::new();
-        for written in text.split_terminator(ends_term).filter(|written| !written.is_empty()) {
-            let group = terms.len();
-            terms.extend(terms_of(written)?.into_iter().map(|term| Term { group, ..term }));
+        let words: Vec<_> = text.split_terminator(ends_term).filter(|written| !written.is_empty()).collect();
+        refuse_operators(&words)?;
+
+        let mut terms = Self { wanted: Vec::new(), negated: Vec::new() };
+        for (group, written) in words.into_iter().enumerate() {
+            let list = if written.starts_with('-') { &mut terms.negated } else { &mut terms.wanted };
+            list.extend(terms_of(written)?.into_iter().map(|term| Term { group, ..term }));
         }
-        match terms.len() {
+        match terms.wanted.len() + terms.negated.len() {
             0 => Err(BadTerms("needs a term, such as email or field:email".to_owned())),
-            1..=MAX_TERMS => Ok(Self(terms)),
+            1..=MAX_TERMS => Ok(terms),
             count => Err(BadTerms(format!("has {count} terms; at most {MAX_TERMS} are allowed"))),
         }
     }
 
-    pub(super) fn of(&self, kind: TermKind) -> impl Iterator<Item = &Term> {
-        self.0.iter().filter(move |term| term.kind == kind)
+    /// Whether a word can only be meant as a part of a search: a term with its kind, such as `-tag:PII`, or an operator
+    /// of other search languages, such as `NOT`.
+    #[doc(hidden)]
+    pub fn is_syntax(word: &str) -> bool {
+        let name = word.strip_prefix('-').unwrap_or(word).split_once(':').map(|(name, _)| name);
+        OPERATORS.contains(&word) || name.and_then(kind_named).is_some()
     }
+
+    /// Returns the terms of one kind that are not negated.
+    pub(super) fn of(&self, kind: TermKind) -> impl Iterator<Item = &Term> {
+        self.wanted.iter().filter(move |term| term.kind == kind)
+    }
+
+    pub(super) fn negated_of(&self, kind: TermKind) -> impl Iterator<Item = &Term> {
+        self.negated.iter().filter(move |term| term.kind == kind)
+    }
+
+    /// Whether a term needs the schema's text, and not only its subject and owners.
+    pub(super) fn needs_text(&self) -> bool {
+        self.wanted.iter().chain(&self.negated).any(|term| !matches!(term.kind, TermKind::Subject | TermKind::Owner))
+    }
+}
+
+fn kind_named(name: &str) -> Option<TermKind> {
+    KINDS.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, kind)| *kind)
+}
+
+/// Refuses the operators of other search languages. As plain words they would find nothing, which looks like an answer.
+fn refuse_operators(words: &[&str]) -> Result<(), BadTerms> {
+    let Some(at) = words.iter().position(|word| OPERATORS.contains(word)) else { return Ok(()) };
+    let advice = match words[at] {
+        "NOT" => format!("negate a term with a minus, as in -{}", words.get(at + 1).unwrap_or(&"tag:PII")),
+        "OR" => "all terms must match, so search once for each alternative".to_owned(),
+        _ => "leave it out, since all terms must match anyway".to_owned(),
+    };
+    Err(BadTerms(format!("has the word {}, which is no operator here; {advice}", words[at])))
 }
 
 /// Parses one written search term. A name, as in `field:email`, gives one term. Plain text and `doc:` give one for each
 /// word, and a word in camel case gives one for each of its parts.
 fn terms_of(written: &str) -> Result<Vec<Term>, BadTerms> {
     let bad = |why: &str| BadTerms(format!("has the term '{written}', {why}"));
-    let (kind, rest) = match written.split_once(':').filter(|(name, _)| !name.contains('"')) {
-        None => (TermKind::Word, written),
+    let term = written.strip_prefix('-').unwrap_or(written);
+    let (kind, rest) = match term.split_once(':').filter(|(name, _)| !name.contains('"')) {
+        None => (TermKind::Word, term),
         Some((name, rest)) => {
-            let known = KINDS.iter().find(|(known, _)| known.eq_ignore_ascii_case(name));
-            (known.ok_or_else(|| bad("whose kind is not subject, record, field, doc, tag or owner"))?.1, rest)
+            (kind_named(name).ok_or_else(|| bad("whose kind is not subject, record, field, doc, tag or owner"))?, rest)
         }
     };
     let (rest, is_prefix) = rest.strip_suffix('*').map_or((rest, false), |stem| (stem, true));
@@ -147,6 +189,12 @@ impl Term {
     /// Whether the term equals a word of `text`, ignoring case. A prefix such as `cust*` need only begin a word.
     pub(super) fn is_in(&self, text: &str) -> bool {
         words(text).any(|word| self.names(word) || self.whole.as_ref().is_some_and(|whole| whole.names(word)))
+    }
+
+    /// Whether some name matches both this term and `other`.
+    pub(super) fn overlaps(&self, other: &Self) -> bool {
+        let covers = |one: &Self, other: &Self| one.is_prefix && other.text.starts_with(&one.text);
+        self.text == other.text || covers(self, other) || covers(other, self)
     }
 
     /// Whether this is a `record:` term with a dot, such as `record:shop.Order`, which may match a type's full name.

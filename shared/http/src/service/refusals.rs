@@ -77,7 +77,8 @@ struct SentSchema {
 
 /// Whether a request comes from the web UI, or from a tool that asks not to be recorded.
 fn is_uncounted(parts: &Parts) -> bool {
-    parts.headers.contains_key(UNCOUNTED_HEADER) || parts.extensions.get::<UiUser>().is_some()
+    parts.headers.get(UNCOUNTED_HEADER).is_some_and(|value| value != registrar_api::UNCOUNTED_USAGE)
+        || parts.extensions.get::<UiUser>().is_some()
 }
 
 impl HttpService {

@@ -16,26 +16,32 @@ pub(crate) fn by_field(page: &Page<'_>, FirstChanges { changes, count }: &FirstC
     html! {
         @if changes.is_empty() {
             p { "No type or field differs." }
-        } @else { ({
-            long_table(
-                page,
-                "Changes by field",
-                ["Field", "Change", "Before", "After"],
-                *count,
-                changes.iter().map(change_row),
-                "The command registrar diff lists all changes.",
-            )
-        }) }
+        } @else {
+            (table(page, "Changes by field", "Field", changes, *count))
+        }
     }
+}
+
+/// Renders a table of `changes`, which are the first of `count`. `heading` says what its first column names.
+pub(crate) fn table(page: &Page<'_>, label: &str, heading: &str, changes: &[Change], count: usize) -> Markup {
+    let headings = [heading, "Change", "Before", "After"];
+    long_table(
+        page,
+        label,
+        headings,
+        count,
+        changes.iter().map(change_row),
+        "The command registrar diff lists all changes.",
+    )
 }
 
 /// Returns the table cells of one change: the field, the kind of change, and the values before and after. `aspect` is
 /// the attribute that has changed. Without one, the whole field is added or removed.
 fn change_row(Change { path, aspect, old, new }: &Change) -> [Markup; 4] {
-    let kind = match (aspect, old) {
-        (Some(_), _) => "changed",
-        (None, Some(_)) => "removed",
-        (None, None) => "added",
+    let kind = match (aspect, old, new) {
+        (None, Some(_), None) => "removed",
+        (None, None, _) => "added",
+        _ => "changed",
     };
     [
         html! { code { (cut::breakable(path)) } },

@@ -230,13 +230,19 @@ pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
     }
 }
 
-/// The page of a list that the visitor has asked for by its number.
+/// The page of a list that the visitor has asked for, by its number or by a cursor.
 pub(crate) struct PageOfList {
     /// The query parameter that has the number.
     parameter: &'static str,
     number: usize,
     page_count: usize,
     rows: usize,
+    /// The index of the page's first entry.
+    start: usize,
+    /// The sort key of the page's last entry, if the next page is to continue after that.
+    cursor: Option<String>,
+    /// What follows the query in the links to other pages, such as `#inside`.
+    fragment: &'static str,
 }
 
 impl PageOfList {
@@ -252,12 +258,42 @@ impl PageOfList {
     ) -> Result<Self, PageError> {
         let page_count = length.div_ceil(rows).max(1);
         let number = page.fields.number(parameter)?.unwrap_or(1).clamp(1, page_count);
-        Ok(Self { parameter, number, page_count, rows })
+        Ok(Self { parameter, number, page_count, rows, start: (number - 1) * rows, cursor: None, fragment: "" })
+    }
+
+    /// Reads which page of a sorted `list` is asked for. Its next page continues after the last entry that was shown, so
+    /// that entries which come or go meanwhile make no other one repeat or get lost. `key` returns an entry's sort key,
+    /// and `follows` says whether an entry comes after a key.
+    pub(crate) fn read_sorted<T>(
+        page: &Page<'_>,
+        parameter: &'static str,
+        list: &[T],
+        rows: usize,
+        key: impl Fn(&T) -> String,
+        follows: impl Fn(&T, &str) -> bool,
+    ) -> Result<Self, PageError> {
+        let mut list_page = Self::read(page, parameter, list.len(), rows)?;
+        if let Some(after) = page.fields.given(&list_page.cursor_parameter()) {
+            let start = list.partition_point(|entry| !follows(entry, after));
+            let earlier_pages = start.div_ceil(rows);
+            let page_count = earlier_pages + (list.len() - start).div_ceil(rows).max(1);
+            list_page = Self { start, number: earlier_pages + 1, page_count, ..list_page };
+        }
+        Ok(Self { cursor: list_page.of(list).last().map(key), ..list_page })
+    }
+
+    /// Makes the links to other pages open at `fragment`, such as `#inside`.
+    pub(crate) fn opening_at(self, fragment: &'static str) -> Self {
+        Self { fragment, ..self }
+    }
+
+    fn cursor_parameter(&self) -> String {
+        format!("{}After", self.parameter)
     }
 
     /// Returns the entries of `list` that are on this page.
     pub(crate) fn of<'l, T>(&self, list: &'l [T]) -> &'l [T] {
-        list.chunks(self.rows).nth(self.number - 1).unwrap_or_default()
+        list.get(self.start..list.len().min(self.start + self.rows)).unwrap_or_default()
     }
 
     /// Renders links to the other pages of the list at `here`, whose table has this `label`. If that list is one part
@@ -269,20 +305,21 @@ impl PageOfList {
         first: Option<&Address>,
         further: Option<Address>,
     ) -> Markup {
-        let Self { number, page_count, .. } = *self;
+        let Self { number, page_count, fragment, .. } = *self;
         let to = |number| here.clone().with(self.parameter, number);
-        let next = if number < page_count { Some(to(number + 1)) } else { further };
+        let following = to(number + 1).with_some(&self.cursor_parameter(), self.cursor.as_ref());
+        let next = if number < page_count { Some(following) } else { further };
         let is_linked = |other: usize| other == 1 || other == page_count || other.abs_diff(number) <= Self::NEARBY;
         html! {
             @if page_count > 1 || first.is_some() || next.is_some() {
                 nav.actions.pages aria-label={ "Pages: " (label) } {
                     @if let Some(first) = first { a.button.quiet href=(first) { "First page" } }
-                    @if number > 1 { a.button.quiet rel="prev" href=(to(number - 1)) { "Previous page" } }
+                    @if number > 1 { a.button.quiet rel="prev" href={ (to(number - 1)) (fragment) } { "Previous page" } }
                     @for other in (1..=page_count).filter(|other| page_count > 1 && is_linked(*other)) {
                         @if other > 1 && !is_linked(other - 1) { span.muted { "…" } }
-                        a href=(to(other)) aria-current=[(other == number).then_some("page")] { (other) }
+                        a href={ (to(other)) (fragment) } aria-current=[(other == number).then_some("page")] { (other) }
                     }
-                    @if let Some(next) = next { a.button.quiet rel="next" href=(next) { "Next page" } }
+                    @if let Some(next) = next { a.button.quiet rel="next" href={ (next) (fragment) } { "Next page" } }
                 }
             }
         }

@@ -15,7 +15,7 @@ use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_client::calls::Setting;
-use registrar_explain::CheckConfig;
+use registrar_explain::{CheckConfig, Contract, contract_changes};
 use registrar_formats::review;
 use registrar_formats::succession::Reach;
 use registrar_formats::{Schema, Strictness};
@@ -165,11 +165,25 @@ async fn compatibility_report(
         h2 { "By field" }
         (section_or_notice(by_field(page, old, &schema.schema).await)?)
         (section_or_notice(changed_references(page, old, new).await)?)
-        @if old.content.metadata != new.content.metadata { p { "The metadata differ, too." } }
-        @if old.content.rule_set != new.content.rule_set { p { "The rule sets differ, too." } }
+        (changed_contract(page, old, new))
         h2 { "Verdict" }
         (verdicts)
     })
+}
+
+/// Renders the rules, tags and metadata that differ between two versions, if any do.
+fn changed_contract(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -> Markup {
+    let [old, new] = [old, new].map(|version| Contract {
+        metadata: version.content.metadata.as_ref().unwrap_or(&Value::Null),
+        rule_set: version.content.rule_set.as_ref().unwrap_or(&Value::Null),
+    });
+    let found = contract_changes(old, new);
+    html! {
+        @if !found.is_empty() {
+            h2 { "Rules, tags and metadata" }
+            (changes::table(page, "Changes of rules, tags and metadata", "Name", &found, found.len()))
+        }
+    }
 }
 
 /// Renders the references that differ between two versions. For the first few that keep their name but have another

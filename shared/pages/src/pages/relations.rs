@@ -39,7 +39,7 @@ pub(crate) async fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersio
     let referrers =
         by_subject(all_importers.items.iter().filter(|importer| importer.imported_version == stored.version));
     Ok(html! {
-        (importers::section(page, summary, &all_importers, &here)?)
+        (importers::section(page, summary, &all_importers, &here).await?)
         h2 { "References" }
         @if !targets.is_empty() || !referrers.is_empty() { (picture(page, stored, &referrers, &targets)) }
         @if referrers.len().max(targets.len()) > PICTURED {

@@ -76,6 +76,7 @@ async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageE
             (nothing_found(page, &query, names.unjudged).await?)
         }
         (unsearched_schemas(&query))
+        (inside::note_on_imports(&query))
     })
 }
 

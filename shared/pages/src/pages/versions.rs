@@ -13,25 +13,23 @@ use registrar_client::{Call, calls};
 use registrar_http::ErrorCode;
 use registrar_model::SchemaType;
 
-/// The most versions that one page of the list of all versions reads. The page then filters them by schema type and
-/// state, since the REST API cannot.
+/// How many versions one request reads, and how many rows make a page full.
 const LOOKED_AT: usize = 100;
 
-/// Shows one page of the versions of all subjects. The API cannot filter by language or list only deleted versions, so
-/// each page is filtered here, and may be empty although more follow.
+/// Shows one page of the versions of all subjects, which may be filtered by language and state.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let language_names: Vec<_> = SchemaType::ALL.iter().map(|schema_type| schema_type.name()).collect();
     let language = page.fields.one_of("language", &language_names)?.unwrap_or_default();
     let state = page.fields.text("state");
 
     let list = calls::schemas().with("subjectPrefix", ":*:").flag("deleted", !state.is_empty());
-    let ListPage { mut items, next } =
-        read_page_that_fits(page, &list.with_each("cursor", page.fields.given("cursor"))).await?;
-    items.retain(|version| {
+    let is_wanted = |version: &StoredVersion| {
         let matches_state = state != "deleted" || version.is_deleted();
         let matches_language = language.is_empty() || language == version.content.schema_type.name();
         matches_state && matches_language
-    });
+    };
+    let is_filtered = state == "deleted" || !language.is_empty();
+    let ListPage { items, next } = read_rows(page, list, is_filtered.then_some(is_wanted)).await?;
 
     let first_page = page.to(PageName::Versions).with("language", language).with("state", state);
     let languages = SchemaType::ALL.iter().map(|schema_type| (schema_type.name(), links::language(*schema_type)));
@@ -50,7 +48,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                     table(
                         "Versions",
                         ["Subject", "Version", "Schema", "Type", "Changed"],
-                        items.iter().map(|version| version_row(page, version)),
+                        items,
                     )
                 })
             } @else if next.is_some() {
@@ -67,6 +65,31 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             (cursor_pager(page, first_page, next))
         },
     ))
+}
+
+/// Returns the rows of one page. The API cannot apply the `filter`, so this reads on until the page is full, and then
+/// to the next match, which makes sure that the next page has a row. Only a lack of time ends it earlier.
+async fn read_rows(
+    page: &Page<'_>,
+    list: Call<Vec<impl Sized>>,
+    filter: Option<impl Fn(&StoredVersion) -> bool>,
+) -> Result<ListPage<[Markup; 5]>, PageError> {
+    let mut rows = Vec::new();
+    let mut cursor = page.fields.given("cursor").map(str::to_owned);
+    loop {
+        let ListPage { mut items, next } =
+            read_page_that_fits(page, &list.clone().with_each("cursor", cursor.as_ref())).await?;
+        items.retain(|version| filter.as_ref().is_none_or(|is_wanted| is_wanted(version)));
+        if rows.len() >= LOOKED_AT && !items.is_empty() {
+            return Ok(ListPage { items: rows, next: cursor });
+        }
+
+        rows.extend(items.iter().map(|version| version_row(page, version)));
+        if next.is_none() || filter.is_none() || page.ui_request.is_short_of_time() {
+            return Ok(ListPage { items: rows, next });
+        }
+        cursor = next;
+    }
 }
 
 fn version_row(page: &Page<'_>, stored: &StoredVersion) -> [Markup; 5] {

@@ -29,6 +29,6 @@ pub(crate) use content_reader::ContentReader;
 pub(crate) use contents::no_content;
 pub use importers::{Importer, ImporterCursor, ImporterPage, ImportersQuery, ImportingVersions};
 pub use search::{FoundVersion, SearchQuery};
-pub use subject_details::SubjectDetails;
+pub use subject_details::{ListedOwners, OwnSettings, SubjectDetails};
 pub use usage::UsedVersion;
 pub use whole_schema::{SchemaAddress, WholeSchema};

@@ -1,13 +1,40 @@
-//! The details of many subjects at once: the format, number of versions, settings and state of each.
+//! The details of many subjects at once: the format, number of versions, settings, state and owners of each.
 
+use super::ContentReader;
 use crate::protocol::{SubjectState, latest_live_version};
-use crate::{Registry, RegistryError};
+use crate::{Registry, RegistryError, Settings};
 use registrar_access::{Action, Resource};
-use registrar_model::{Level, Mode, SchemaType, Subject, VersionState};
-use registrar_store::{FetchedItems, Key, StoreError, VersionRow};
+use registrar_model::{Level, Metadata, Mode, SchemaContent, SchemaType, Subject, VersionState};
+use registrar_store::{FetchedItems, Head, Key, StoreError, VersionRow};
 
 /// The most subjects whose items are held at a time. A version's item has up to 2 KB.
 const SUBJECTS_PER_BATCH: usize = 1_000;
+
+/// Which settings a subject has for itself, so that those of its context do not reach it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct OwnSettings {
+    /// Whether the subject has its own compatibility level.
+    pub level: bool,
+    /// Whether the subject has its own mode.
+    pub mode: bool,
+}
+
+impl OwnSettings {
+    pub(crate) fn of(head: &Head, settings: &Settings) -> Self {
+        // Unless each option is inherited separately, any configuration hides the context's level.
+        let level = head.config.as_ref().is_some_and(|config| config.level.is_some() || !settings.inherits_config);
+        Self { level, mode: head.mode.is_some() }
+    }
+}
+
+/// Whether a list of subjects has their owners. They are part of a schema, so that large schemas must be read for them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ListedOwners {
+    /// The owners are read.
+    Included,
+    /// The owners are left out.
+    Omitted,
+}
 
 /// What a list of subjects shows of one subject, besides its name.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,23 +54,44 @@ pub struct SubjectDetails {
     pub mode: Option<Mode>,
     /// The time of the highest version, in milliseconds since the epoch.
     pub changed: Option<u64>,
+    /// Which of the level and the mode are the subject's own.
+    pub own: OwnSettings,
+    /// The owners of the version that `schema_type` describes, or `None` if they were not asked for or cannot be read.
+    pub owners: Option<Vec<String>>,
+}
+
+impl SubjectDetails {
+    fn describe(&mut self, content: &SchemaContent, owners: ListedOwners) {
+        self.schema_type = Some(content.schema_type);
+        if owners == ListedOwners::Included {
+            self.owners = Some(content.metadata.iter().flat_map(Metadata::owners).map(str::to_owned).collect());
+        }
+    }
 }
 
 impl Registry {
     /// Reads the details of `subjects` in batches, and returns them in the same order. Subjects that have no versions,
     /// or that the caller may not read, are left out. Aliases are not followed.
-    pub async fn subject_details(&self, subjects: &[Subject]) -> Result<Vec<SubjectDetails>, RegistryError> {
+    pub async fn subject_details(
+        &self,
+        subjects: &[Subject],
+        owners: ListedOwners,
+    ) -> Result<Vec<SubjectDetails>, RegistryError> {
         self.admit_browsing().await;
         let readable: Vec<_> = subjects.iter().filter(|subject| self.sees(subject)).collect();
 
         let mut details = Vec::with_capacity(readable.len());
         for batch in readable.chunks(SUBJECTS_PER_BATCH) {
-            details.extend(Box::pin(self.details_of_batch(batch)).await?);
+            details.extend(Box::pin(self.details_of_batch(batch, owners)).await?);
         }
         Ok(details)
     }
 
-    async fn details_of_batch(&self, subjects: &[&Subject]) -> Result<Vec<SubjectDetails>, RegistryError> {
+    async fn details_of_batch(
+        &self,
+        subjects: &[&Subject],
+        owners: ListedOwners,
+    ) -> Result<Vec<SubjectDetails>, RegistryError> {
         let state_keys: Vec<_> = subjects.iter().flat_map(|subject| SubjectState::keys(subject)).collect();
         let fetched = self.store.fetch_with_configs(state_keys).await?;
         let mut states = Vec::new();
@@ -57,21 +105,24 @@ impl Registry {
         let mut details = Vec::new();
         let mut untyped = Vec::new();
         for state in &states {
-            let (one, row) = self.details_of(state, &versions)?;
-            if one.schema_type.is_none()
-                && let Some(row) = row
-            {
-                untyped.push((details.len(), row));
+            let (mut one, row) = self.details_of(state, &versions)?;
+            match row {
+                Some(VersionRow { content: Some(content), .. }) => one.describe(&content, owners),
+                Some(row) => untyped.push((details.len(), row)),
+                None => {}
             }
             details.push(one);
         }
 
+        if owners == ListedOwners::Included {
+            untyped = Box::pin(self.add_owners(&mut details, untyped)).await?;
+        }
         self.add_types(&mut details, untyped).await?;
         Ok(details)
     }
 
-    /// Returns a subject's details, and the version whose format they show. The format is still missing unless that
-    /// version's item has a readable copy of its schema.
+    /// Returns a subject's details, and the version whose format and owners they are to show. That version has its
+    /// content if its item has a readable copy of the schema.
     fn details_of(
         &self,
         state: &SubjectState,
@@ -98,14 +149,37 @@ impl Registry {
         let shows = |action| self.shows(action, Resource::Subject(subject));
         let details = SubjectDetails {
             subject: subject.clone(),
-            schema_type: described.as_ref().and_then(|row| row.content.as_ref()).map(|content| content.schema_type),
+            schema_type: None,
             version_count: if head.live > 0 { head.live } else { head.total },
             state: version_state,
             level: shows(Action::ReadConfig).then(|| state.effective(&self.settings).level),
             mode: shows(Action::ReadMode).then(|| state.mode()),
             changed,
+            own: OwnSettings::of(head, &self.settings),
+            owners: None,
         };
         Ok((details, described))
+    }
+
+    /// Fills in the formats and owners of large schemas by reading them. Each of `unread` is an index into `details`,
+    /// with the version to describe. Returns those that cannot be read.
+    async fn add_owners(
+        &self,
+        details: &mut [SubjectDetails],
+        unread: Vec<(usize, VersionRow)>,
+    ) -> Result<Vec<(usize, VersionRow)>, StoreError> {
+        let mut reader = ContentReader::for_all();
+        reader.expect(unread.iter().map(|(index, row)| (details[*index].subject.context(), row)));
+
+        let mut unreadable = Vec::new();
+        for (index, mut row) in unread {
+            unless_locked(reader.fill(&self.store, details[index].subject.context(), &mut row).await)?;
+            match &row.content {
+                Some(content) => details[index].describe(content, ListedOwners::Included),
+                None => unreadable.push((index, row)),
+            }
+        }
+        Ok(unreadable)
     }
 
     /// Fills in the formats of large or encrypted schemas. Each of `untyped` is an index into `details`, with the

@@ -2,9 +2,9 @@
 
 use crate::protocol::SubjectState;
 use crate::retry::Abort;
-use crate::{Registry, RegistryError, StatedVersion};
+use crate::{OwnSettings, Registry, RegistryError, StatedVersion};
 use registrar_access::{Action, Resource};
-use registrar_model::{Level, Mode, SchemaType, Subject, Version, VersionState};
+use registrar_model::{Level, Metadata, Mode, SchemaContent, SchemaType, Subject, Version, VersionState};
 use registrar_store::VersionRow;
 
 /// The versions of a subject at one moment, and the settings in force for it.
@@ -24,6 +24,10 @@ pub struct SubjectSummary {
     pub level: Option<Level>,
     /// The mode in force for the subject, or `None` if the caller may not read it.
     pub mode: Option<Mode>,
+    /// Which of the level and the mode are the subject's own.
+    pub own: OwnSettings,
+    /// The owners that the metadata of the latest version name.
+    pub owners: Vec<String>,
 }
 
 impl Registry {
@@ -46,9 +50,13 @@ impl Registry {
         let live = self.snapshot(head, live, false)?;
         let with_subject = dead.iter().filter(|row| !row.deleted && row.created_at_revision > head.deleted_before);
         let shows = |action| self.shows(action, Resource::Subject(subject));
+        let latest = self.summary_of_latest(&state, &live).await?;
+        let metadata = latest.iter().flat_map(|(_, content)| &content.metadata);
         Ok(SubjectSummary {
             subject: subject.clone(),
-            latest: self.summary_of_latest(&state, &live).await?,
+            owners: metadata.flat_map(Metadata::owners).map(str::to_owned).collect(),
+            latest: latest.map(|(version, content)| (version, content.schema_type)),
+            own: OwnSettings::of(&state.head, &self.settings),
             live: live.iter().map(|row| (row.version, row.state.undated())).collect(),
             deleted: dead.iter().map(|row| row.version).collect(),
             deleted_with_subject: with_subject.map(|row| row.version).collect(),
@@ -61,9 +69,10 @@ impl Registry {
         &self,
         state: &SubjectState,
         live: &[VersionRow],
-    ) -> Result<Option<(StatedVersion, SchemaType)>, Abort> {
+    ) -> Result<Option<(StatedVersion, SchemaContent)>, Abort> {
         let Some(row) = live.iter().rfind(|row| row.may_be_latest(&state.head)) else { return Ok(None) };
         let row = self.with_content(state.subject.context(), row.clone()).await?;
-        Ok(row.content.as_ref().map(|content| (StatedVersion::of(&state.subject, &row), content.schema_type)))
+        let version = StatedVersion::of(&state.subject, &row);
+        Ok(row.content.map(|content| (version, content)))
     }
 }

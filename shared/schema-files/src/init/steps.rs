@@ -134,7 +134,7 @@ impl NextSteps<'_> {
         }
         // A pulled version may have been registered without normalization, and a push leaves it as it is.
         if nodes_in_language(SchemaType::Protobuf).any(|node| node.has_listed_subjects) {
-            lines.push("If the subjects exist already, push first, and set normalize.schemas=true only if `push` does not warn of it.".to_owned());
+            lines.push("If the subjects exist already, push first, and set normalize.schemas=true only if `push --verbose` does not warn of it.".to_owned());
         }
         if self.nodes.iter().any(has_tags) {
             lines.push(

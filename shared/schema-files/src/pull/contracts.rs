@@ -6,13 +6,13 @@ use crate::project::config::PROJECT_FILE;
 use crate::review::count_and_name;
 
 impl Pull<'_> {
-    /// Returns whether a selected subject has an encryption rule.
-    pub(super) fn has_encryption(&self) -> bool {
-        self.contracts.values().any(|contract| contract.parsed().is_some_and(|rules| rules.has_encryption()))
+    /// Returns whether a selected subject has metadata or rules, which a promotion must carry.
+    pub(super) fn has_contracts(&self) -> bool {
+        self.contracts.values().any(|contract| !contract.is_empty())
     }
 
     /// Warns of the subjects whose metadata or rules the project does not declare. That happens where an author has
-    /// edited `registrar.toml`, since a pull changes none of an author's entries, and outside a project.
+    /// edited `registrar.toml`, since a pull changes none of an author's entries.
     pub(super) fn warn_of_unrecorded_contracts(&self, destination: &Destination) {
         let mut unrecorded = Vec::new();
         for (path, file) in &self.files {

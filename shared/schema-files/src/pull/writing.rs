@@ -100,9 +100,9 @@ impl Pull<'_> {
 
         let files: Vec<_> = self.files.values().collect();
         // Without rules, two files with one record would have one subject, and could not even be checked.
-        // A shared type would get a second subject, and an encrypted field would be promoted as plain text.
+        // A shared type would get a second subject, and a promotion would lose the owner, tags and encryption.
         let has_shared_types = self.keeps_references && files.iter().any(|file| !file.imported_sources.is_empty());
-        let needs_rules = self.is_tree || self.repeats_a_record() || has_shared_types || self.has_encryption();
+        let needs_rules = self.is_tree || self.repeats_a_record() || has_shared_types || self.has_contracts();
         let rules = destination.plan_rules(&files, &self.contracts, needs_rules)?;
         self.write_files(folder, rules.as_ref()).map_err(|error| error.to_string())?;
 

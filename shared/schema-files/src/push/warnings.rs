@@ -179,7 +179,9 @@ impl Push<'_> {
         let mut files: Vec<_> = plan.iter().filter(is_affected).map(|step| &step.file).collect();
         files.sort();
         files.dedup();
-        if self.is_push_command && !files.is_empty() {
+        // A push that changes nothing would repeat this in every run of a pipeline.
+        let is_wanted = self.options.reporter.is_verbose() || plan.iter().any(Step::is_change);
+        if self.is_push_command && is_wanted && !files.is_empty() {
             self.options.reporter.warn(&format!(
                 "producers with normalize.schemas=true do not find {}; set `normalize = true` in the rules of these files in registrar.toml to register the normalized form too",
                 count_and_name(&files, "files", self.options.reporter)

@@ -3,7 +3,7 @@
 
 use crate::api::Api;
 use crate::entries::{EntryKey, EntryKind, HISTORY, members, text};
-use crate::inventory::{Inventory, SettingKind, shown};
+use crate::inventory::{AUDIT_EVENTS, Inventory, SettingKind, TIMES_AND_AUTHORS, shown};
 use http::Method;
 use registrar_client::calls::{self, access, drafts, key_registry, rules};
 use registrar_client::{Call, Failure, Transport};
@@ -249,7 +249,6 @@ fn read_histories(inventory: &mut Inventory) {
     inventory.entries.extend(known.map(|(key, history)| (EntryKey::history_of_version(&key), history)));
 }
 
-const AUDIT_EVENTS: &str = "audit events";
 const API_KEYS: &str = "API keys (see --complete)";
 const GRANTS: &str = "grants and custom policies (see --complete)";
 /// The labels, in the report of what is not copied, of the things that belong to the whole registry. An import or
@@ -257,7 +256,6 @@ const GRANTS: &str = "grants and custom policies (see --complete)";
 pub(crate) const OF_WHOLE_REGISTRY: [&str; 3] = [AUDIT_EVENTS, API_KEYS, GRANTS];
 
 const TIMES: &str = "times of versions";
-const TIMES_AND_AUTHORS: &str = "times and authors (see --complete)";
 
 fn count_times(inventory: &Inventory) -> usize {
     inventory.versions.values().filter(|version| version.guid.is_some()).count()

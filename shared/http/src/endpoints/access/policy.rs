@@ -13,13 +13,14 @@ use crate::protocol::warnings;
 use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
 use crate::service::route::{Route, RouteInfo, Success};
 use crate::service::rule::AccessRule;
-use registrar_access::{Action, AuthMethod, Grants, Principal, Resource};
+use registrar_access::{Action, AuthMethod, EffectivePermissions, Grants, Principal, Resource};
 use registrar_api as api;
 use registrar_api::ErrorCode::{NotFound, PolicyChanged};
 use registrar_cedar::Policies;
 use registrar_model::Subject;
 use registrar_registry::RegistryError;
-use registrar_store::{Epoch, PolicyItem};
+use registrar_store::{Epoch, KeyId, KeyItem, PolicyItem};
+use std::collections::BTreeSet;
 
 /// The largest body of `PUT /x/policy`. The policy must fit into one table item, and into a load balancer's response.
 const MAX_POLICY_BYTES: usize = 300_000;
@@ -106,9 +107,7 @@ pub(crate) static EXPLAIN: Route = Route::get(
 /// caller, unless the query names another one.
 async fn explain(call: Call) -> HandlerResult {
     let caller = call.caller.as_ref().ok_or(RequestError::Open)?;
-    let other_permissions =
-        other_principal(&call).await?.map(|principal| caller.policy.permissions(principal, &call.options().auth));
-    let permissions = other_permissions.as_ref().unwrap_or(&caller.permissions);
+    let others = other_principals(&call).await?;
 
     let unknown_action =
         |_| RequestError::BadRequest(format!("Query parameter 'action' is not one of {}", actions().join(", ")));
@@ -124,38 +123,111 @@ async fn explain(call: Call) -> HandlerResult {
     let resource =
         resource.ok_or_else(|| RequestError::BadRequest(format!("{} needs a subject as 'resource'", action.name())))?;
 
-    let mut reasons = permissions.explain(action, resource);
-    let is_asked_by_name = call.query.first(&KEY_ID).is_none() && other_permissions.is_some();
-    if is_asked_by_name && permissions.principal.method() == AuthMethod::Key {
-        reasons.push("Roles, groups and attributes of a key count only if its id is named.".to_owned());
-    }
-    if call.options().auth.only_reports() {
-        reasons.push(api::Explanation::REPORT_ONLY.to_owned());
+    let mut answers = Vec::new();
+    for AskedPrincipal { principal, key, remark } in others {
+        let mut answer = explanation(&caller.policy.permissions(principal, &call.options().auth), action, resource);
+        answer.reasons.extend(remark.map(str::to_owned));
+        if key
+            .as_ref()
+            .and_then(|key| key.expires)
+            .is_some_and(|end| call.registry().store().runtime().now_millis() >= end)
+        {
+            answer.allowed = false;
+            answer.reasons = vec!["The key has expired.".to_owned()];
+        }
+        answers.push((key.map(|key| key.id), answer));
     }
 
-    json(&api::Explanation {
-        principal: permissions.principal.name().into(),
-        groups: permissions.principal.groups().into(),
+    let mut answer = joined(answers).unwrap_or_else(|| explanation(&caller.permissions, action, resource));
+    if call.options().auth.only_reports() {
+        answer.reasons.push(api::Explanation::REPORT_ONLY.to_owned());
+    }
+    json(&answer)
+}
+
+fn explanation(
+    permissions: &EffectivePermissions,
+    action: Action,
+    resource: Resource<'_>,
+) -> api::Explanation<'static> {
+    api::Explanation {
+        principal: permissions.principal.name().to_owned().into(),
+        groups: permissions.principal.groups().to_vec().into(),
         roles: permissions.principal.grants.iter().map(ToString::to_string).collect(),
         allowed: permissions.allow(action, resource),
+        reasons: permissions.explain(action, resource),
+    }
+}
+
+/// Joins the answers for the keys of one principal, which may do what one of its keys may do. If there are several, each
+/// reason names its key. Returns `None` if there is no answer.
+fn joined(mut answers: Vec<(Option<KeyId>, api::Explanation<'static>)>) -> Option<api::Explanation<'static>> {
+    if answers.len() <= 1 {
+        return answers.pop().map(|(_, answer)| answer);
+    }
+
+    let mut reasons = Vec::new();
+    for (id, answer) in &answers {
+        let id = id.map(|id| id.to_string()).unwrap_or_default();
+        let verdict = if answer.allowed { "allowed" } else { "not allowed" };
+        reasons.push(format!("The key {id} is {verdict}. {}", answer.reasons.join(" ")));
+    }
+    let groups: BTreeSet<_> = answers.iter().flat_map(|(_, answer)| answer.groups.iter().cloned()).collect();
+    let roles: BTreeSet<_> = answers.iter().flat_map(|(_, answer)| answer.roles.iter().cloned()).collect();
+    Some(api::Explanation {
+        principal: answers[0].1.principal.clone(),
+        groups: groups.into_iter().collect(),
+        roles: roles.into_iter().collect(),
+        allowed: answers.iter().any(|(_, answer)| answer.allowed),
         reasons,
     })
 }
 
-/// Returns the principal that the query of `GET /x/explain` names, which only an administrator may ask about. Returns
-/// `None` if the query names no key, principal or group, so that the caller asks about itself.
-async fn other_principal(call: &Call) -> Result<Option<Principal>, RequestError> {
+/// A principal other than the caller that `GET /x/explain` is asked about.
+struct AskedPrincipal {
+    principal: Principal,
+    /// The API key from which the principal has its roles, groups and attributes.
+    key: Option<KeyItem>,
+    /// A sentence on what the answer leaves out.
+    remark: Option<&'static str>,
+}
+
+impl AskedPrincipal {
+    fn of_key(key: KeyItem) -> Result<Self, RequestError> {
+        Ok(Self { principal: principal_of(&key).map_err(RequestError::Internal)?, key: Some(key), remark: None })
+    }
+}
+
+/// Returns the principal that the query of `GET /x/explain` names, once for each of its API keys if it has any. Only an
+/// administrator may ask that. The list is empty if the query names nobody, so that the caller asks about itself.
+async fn other_principals(call: &Call) -> Result<Vec<AskedPrincipal>, RequestError> {
     if [&KEY_ID, &PRINCIPAL, &GROUP].iter().all(|parameter| call.query.first(parameter).is_none()) {
-        return Ok(None);
+        return Ok(Vec::new());
     }
     call.registry().require_permission(Action::ManagePolicy, Resource::Registry)?;
     if let Some(id) = call.query.first(&KEY_ID) {
         let key = call.registry().store().access_key(key_id(id)?).await?.ok_or(RegistryError::KeyNotFound)?;
-        return principal_of(&key).map(Some).map_err(RequestError::Internal);
+        return Ok(vec![AskedPrincipal::of_key(key)?]);
     }
-    let named = named_principal(&call.query.text(&PRINCIPAL), call.query.all(&GROUP));
+
     let invalid = "'principal' and each 'group' begin with the same source, such as jwt:";
-    named.map(Some).ok_or_else(|| RequestError::BadRequest(invalid.to_owned()))
+    let principal = named_principal(&call.query.text(&PRINCIPAL), call.query.all(&GROUP))
+        .ok_or_else(|| RequestError::BadRequest(invalid.to_owned()))?;
+    if principal.method() != AuthMethod::Key {
+        return Ok(vec![AskedPrincipal { principal, key: None, remark: None }]);
+    }
+    if call.query.first(&GROUP).is_some() {
+        let remark = Some("Groups are named, so the roles, groups and attributes of existing keys do not count.");
+        return Ok(vec![AskedPrincipal { principal, key: None, remark }]);
+    }
+
+    let mut keys = call.registry().store().access_keys().await?;
+    keys.retain(|(key, _)| principal.name().strip_prefix("key:") == Some(&key.principal));
+    if keys.is_empty() {
+        let remark = Some("No key has this name. This is the answer for a new key without roles or groups.");
+        return Ok(vec![AskedPrincipal { principal, key: None, remark }]);
+    }
+    keys.into_iter().map(|(key, _)| AskedPrincipal::of_key(key)).collect()
 }
 
 fn named_principal<'a>(name: &str, groups: impl Iterator<Item = &'a str>) -> Option<Principal> {

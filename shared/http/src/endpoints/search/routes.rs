@@ -19,7 +19,8 @@ static TERMS: Parameter = Parameter {
     name: "q",
     shape: Text,
     meaning: "One or more terms, all of which must match: a word, or a name after `subject:`, `record:`, `field:`, `tag:` or \
-              `owner:`, or a word after `doc:`. A `*` at the end makes a prefix. Case is ignored.",
+              `owner:`, or a word after `doc:`. A `*` at the end makes a prefix, and a `-` at the start negates a term. \
+              Case is ignored.",
 };
 
 pub(crate) static GET: Route = Route::get(

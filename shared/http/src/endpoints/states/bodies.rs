@@ -52,5 +52,8 @@ pub(crate) fn show_summary(summary: &SubjectSummary) -> api::SubjectSummary<'_> 
         deleted_with_subject: None,
         compatibility_level: summary.level.map(|level| level.name().into()),
         mode: summary.mode.map(|mode| mode.name().into()),
+        own_level: summary.level.is_some() && summary.own.level,
+        own_mode: summary.mode.is_some() && summary.own.mode,
+        owners: summary.owners.clone(),
     }
 }

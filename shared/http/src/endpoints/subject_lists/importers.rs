@@ -32,9 +32,9 @@ pub(crate) static LIST: Route = Route::get(
     },
 )
 .details(
-    "Each subject whose latest version refers directly to this one, with the version that it refers to. Importers of \
-     lower versions come first. `deleted` lists all their versions, also soft-deleted ones. A page has up to 2,000 \
-     entries. Only in registrar.",
+    "Each subject whose latest version refers directly to this one, with the version that it refers to, sorted by \
+     subject. With `olderVersions` or `deleted`, which also lists soft-deleted versions, the importers of lower versions \
+     come first. A page has up to 2,000 importers. Only in registrar.",
 )
 .query(&[&IMPORTED_VERSION, &OLDER_VERSIONS, &DELETED, &LIMIT, &CURSOR])
 .errors(&[SubjectNotFound, VersionNotFound, InvalidVersion]);

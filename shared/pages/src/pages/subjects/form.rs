@@ -24,7 +24,11 @@ const STATES: [(&str, &str); 6] = [
     ("deleted", "Soft-deleted"),
     ("all", "All"),
 ];
-const FILTERS: [&str; 6] = ["by", "state", "level", "type", "hideInternal", "older"];
+const OWN_SETTINGS: [(&str, &str); 4] =
+    [("", "Own or inherited"), ("any", "Own level or mode"), ("level", "Own level"), ("mode", "Own mode")];
+/// The query parameters that links set, and that stay when the form is sent.
+const KEPT: [&str; 4] = ["group", "within", "sort", "descending"];
+const FILTERS: [&str; 7] = ["by", "state", "level", "own", "type", "hideInternal", "older"];
 
 /// Renders the form. `contexts` are the names that its menu of contexts offers.
 pub(super) fn of(page: &Page<'_>, contexts: &[String]) -> Markup {
@@ -45,7 +49,9 @@ pub(super) fn of(page: &Page<'_>, contexts: &[String]) -> Markup {
                     spellcheck="false";
             }
             button { "Search" }
-            @if let Some(group) = fields.given("group") { (hidden("group", &group)) }
+            @for name in KEPT {
+                @if let Some(value) = fields.given(name) { (hidden(name, &value)) }
+            }
             (folded_filters(active_count + usize::from(!fields.means_all_contexts()), &filters(page, contexts)))
         }
     }
@@ -67,6 +73,7 @@ fn filters(page: &Page<'_>, contexts: &[String]) -> Markup {
         (select("Context", "context", chosen_context, context_options.chain([("*", "All contexts")])))
         (select("State", "state", fields.text("state"), STATES))
         (select("Level", "level", fields.text("level"), [("", "All")].into_iter().chain(levels)))
+        (select("Settings", "own", fields.text("own"), OWN_SETTINGS))
         (select("Type", "type", fields.text("type"), [("", "All")].into_iter().chain(types)))
         div.choices {
             (check_box("Hide Kafka Streams' internal subjects", "hideInternal", fields.flag("hideInternal")))

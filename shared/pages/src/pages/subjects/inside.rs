@@ -7,7 +7,7 @@ use crate::html::controls::count_of;
 use crate::html::links;
 use crate::page::Page;
 use maud::{Markup, html};
-use registrar_explain::browse::{FoundSubject, ListPart, SchemaSearch};
+use registrar_explain::browse::{FoundSubject, ListPart, SchemaSearch, name_sort_key};
 use registrar_formats::search::SearchTerms;
 use registrar_model::{SchemaContent, SchemaType};
 use std::collections::HashSet;
@@ -41,18 +41,16 @@ pub(super) async fn find(
     let terms = terms(query.words(), query.by);
     // A name may have a colon or a star, which are no valid terms.
     let parsed_terms = SearchTerms::parse(&terms).ok();
-    if parsed_terms.is_none() && !listed_names.is_empty() {
+    if parsed_terms.is_none() && !listed_names.is_empty() && !terms.split(' ').any(SearchTerms::is_syntax) {
         return Ok(None);
     }
 
-    let ListPart { items: mut found, next } = search(page, query, &terms).await?;
-    found.sort_by_cached_key(|one| {
-        (!one.defines(query.words()), one.newest.rank(query.words()), !one.subject.context().is_default())
-    });
-    let hit = |one: FoundSubject| Hit {
-        subject: one.subject.clone(),
-        reason: reason(&one, &terms, parsed_terms.as_ref()),
-        found: Some(Box::new(one)),
+    let ListPart { items: found, next } = search(page, query, &terms).await?;
+    let hit = |one: FoundSubject| {
+        let (is_inexact, has_no_entity) = one.newest.rank(query.words());
+        let marks = [!one.defines(query.words()), is_inexact, has_no_entity].map(|mark| if mark { "1" } else { "0" });
+        let rank = marks.concat() + &name_sort_key(&one.subject);
+        Hit::new(one.subject.clone(), reason(&one, &terms, parsed_terms.as_ref()), Some(Box::new(one)), rank)
     };
     let mut hits: Vec<_> = found.into_iter().map(hit).collect();
     let listed: HashSet<_> = listed_names.iter().map(|hit| &hit.subject).collect();
@@ -135,7 +133,7 @@ impl Inside {
             @if self.table.hits.is_empty() && self.next.is_some() {
                 p.notice { "Nothing was found in this part of the registry. Continue on the next page." }
             }
-            (self.table.render(page, query, "Matches inside schemas", page_parameter, further).await?)
+            (self.table.render(page, query, "Matches inside schemas", (page_parameter, "#inside"), further).await?)
         })
     }
 
@@ -161,21 +159,42 @@ impl Inside {
     }
 }
 
-/// Turns the text of the search box into search terms (`docs/guides/search.md`). The last term becomes a prefix, since
-/// the visitor may still be typing it, unless the text has a quote or all terms are too short for the index.
+/// Turns the text of the search box into search terms (`docs/guides/search.md`). A plain word at its end becomes a
+/// prefix, since the visitor may still be typing it, unless the text has a quote or all terms are too short for the
+/// index. A term that names its kind, or is negated, is exact.
 fn terms(words: &str, by: &str) -> String {
+    let with_kind = |word: &str| match word.strip_prefix('-') {
+        _ if by.is_empty() => word.to_owned(),
+        Some(negated) => format!("-{by}:{negated}"),
+        None => format!("{by}:{word}"),
+    };
     if words.contains('"') {
         let names_kind = words.split('"').next().is_some_and(|before| before.contains(':'));
-        return if by.is_empty() || names_kind { words.to_owned() } else { format!("{by}:{words}") };
+        return if names_kind { words.to_owned() } else { with_kind(words) };
     }
-    let term = |word: &str| if by.is_empty() || word.contains(':') { word.to_owned() } else { format!("{by}:{word}") };
-    let terms = words.split_whitespace().map(term).collect::<Vec<_>>().join(" ");
-    if terms.ends_with('*') || terms.split(' ').all(is_short_term) { terms } else { terms + "*" }
+
+    let term =
+        |word: &str| if word.contains(':') || SearchTerms::is_syntax(word) { word.to_owned() } else { with_kind(word) };
+    let terms: Vec<_> = words.split_whitespace().map(term).collect();
+    let is_plain =
+        |term: &String| !term.contains([':', '*']) && !term.starts_with('-') && !SearchTerms::is_syntax(term);
+    let is_short = |term: &String| term.chars().count() < INDEXED_LETTERS;
+    let star = if terms.last().is_some_and(is_plain) && !terms.iter().all(is_short) { "*" } else { "" };
+    terms.join(" ") + star
 }
 
-fn is_short_term(term: &str) -> bool {
-    let (kind, value) = term.split_once(':').unwrap_or(("", term));
-    kind != "subject" && (1..INDEXED_LETTERS).contains(&value.chars().count())
+/// Renders the note that imported types are not searched, if the search asks for a tag or a field.
+pub(super) fn note_on_imports(query: &ListQuery<'_>) -> Markup {
+    let terms = terms(query.words(), query.by).to_lowercase();
+    let asks_for_fields = terms.contains("tag:") || terms.contains("field:");
+    html! {
+        @if asks_for_fields && query.could_search_schemas() && !query.is_typing {
+            p.muted {
+                "The fields and tags of an imported type are found only in the subject that defines it. "
+                "That subject's tab References lists its importers."
+            }
+        }
+    }
 }
 
 /// Returns why a subject was found by `terms`, which are also given in their `parsed` form.
@@ -184,6 +203,9 @@ fn reason(found: &FoundSubject, terms: &str, parsed: Option<&SearchTerms>) -> Re
     let is_all_in = |name: &str| parsed.is_some_and(|terms| is_all_in(terms, name));
     if !found.newest.matches.is_empty() {
         Reason::Entities
+    } else if terms.split(' ').any(|term| term.starts_with('-')) {
+        // The subject matches by what it lacks, so there is no place to show.
+        Reason::Listed
     } else if is_all_in(found.subject.name()) {
         Reason::Name
     } else if terms.contains("owner:") || is_all_in(&owners) {
@@ -215,9 +237,13 @@ mod tests {
             ("ord", "", "ord*"),
             ("id", "field", "field:id"),
             ("tag:P", "", "tag:P"),
-            ("subject:o", "", "subject:o*"),
-            ("field:email  tag:P", "", "field:email tag:P*"),
-            ("email tag:PII", "field", "field:email tag:PII*"),
+            ("subject:o", "", "subject:o"),
+            ("field:email  tag:P", "", "field:email tag:P"),
+            ("email tag:PII", "field", "field:email tag:PII"),
+            ("tag:PII ord", "", "tag:PII ord*"),
+            ("PII -SECRET", "tag", "tag:PII -tag:SECRET"),
+            ("orders -draft", "", "orders -draft"),
+            ("email NOT", "field", "field:email NOT"),
             ("cust*", "record", "record:cust*"),
             ("\"Team Blue\"", "owner", "owner:\"Team Blue\""),
             ("tag:\"a b\"", "owner", "tag:\"a b\""),

@@ -10,7 +10,7 @@ use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::{Transport, calls};
 use registrar_explain::browse::{
-    ListPart, NameMatch, NameQuery, SubjectState, first_segment, is_streams_internal, read_list,
+    ListPart, NameMatch, NameQuery, SubjectState, first_segment, is_streams_internal, name_sort_key, read_list,
 };
 use registrar_model::Subject;
 use std::ops::Deref;
@@ -49,7 +49,8 @@ pub(super) async fn find(page: &Page<'_>, query: &ListQuery<'_>) -> Result<Names
     let context_prefix = prefix_of(name_query.as_ref().and_then(NameQuery::context).or(query.context.as_ref()));
     let start_prefix =
         format!("{context_prefix}{}", name_query.as_ref().map_or(query.group.unwrap_or_default(), NameQuery::start));
-    let compares_all = name_query.is_some() && query.by != "name";
+    // The registry's prefixes respect case, so even the start of a name is compared here.
+    let compares_all = name_query.is_some();
 
     let prefix = if compares_all { &context_prefix } else { &start_prefix };
     let ListPart { items: mut names, mut next } = read_names(page, query, prefix, query.cursor).await?;
@@ -66,9 +67,10 @@ pub(super) async fn find(page: &Page<'_>, query: &ListQuery<'_>) -> Result<Names
         query.group.is_none_or(|group| first_segment(subject) == group)
             && !(query.hides_internal && is_streams_internal(subject))
     });
+    let worst_match = if query.by == "name" { NameMatch::Prefix } else { NameMatch::NearMiss };
     let hits = match &name_query {
-        Some(name_query) => ranked(name_query, subjects),
-        None => by_context(subjects),
+        Some(name_query) => subjects.filter_map(|subject| matched(name_query, subject, worst_match)).collect(),
+        None => subjects.map(listed).collect(),
     };
 
     // The list of names has selected soft-deleted subjects already.
@@ -96,20 +98,17 @@ async fn read_names(
     read_list(&page.api, call, cursor, is_enough).await
 }
 
-fn ranked(name_query: &NameQuery, subjects: impl Iterator<Item = Subject>) -> Vec<Hit> {
-    let hit = |(subject, kind)| Hit {
-        subject,
-        reason: if kind == NameMatch::NearMiss { Reason::SimilarName } else { Reason::Listed },
-        found: None,
-    };
-    name_query.rank(subjects).into_iter().map(hit).collect()
+/// Returns the hit for a subject whose name matches at least as well as `worst_match`.
+fn matched(name_query: &NameQuery, subject: Subject, worst_match: NameMatch) -> Option<Hit> {
+    let kind = name_query.matches(&subject).filter(|kind| *kind <= worst_match)?;
+    let reason = if kind == NameMatch::NearMiss { Reason::SimilarName } else { Reason::Listed };
+    let rank = name_query.sort_key(&subject, kind);
+    Some(Hit::new(subject, reason, None, rank))
 }
 
-/// Puts the default context first. In the registry's order, the names of the others begin with a colon, and so lead.
-fn by_context(subjects: impl Iterator<Item = Subject>) -> Vec<Hit> {
-    let mut hits: Vec<_> = subjects.map(|subject| Hit { subject, reason: Reason::Listed, found: None }).collect();
-    hits.sort_by_key(|hit| !hit.subject.context().is_default());
-    hits
+fn listed(subject: Subject) -> Hit {
+    let rank = name_sort_key(&subject);
+    Hit::new(subject, Reason::Listed, None, rank)
 }
 
 impl Names {
@@ -131,7 +130,7 @@ impl Names {
         Ok(html! {
             div.actions.total { p { (self.total(page, query).await?) } (action) }
             @if shows_groups { (groups::of(&self.hits, &query.address)) }
-            (self.table.render(page, query, "Subjects", "page", further).await?)
+            (self.table.render(page, query, "Subjects", ("page", ""), further).await?)
         })
     }
 
@@ -156,7 +155,7 @@ impl Names {
             @if query.is_narrowed() { (subjects) " among " } @else { "These are " }
             @if query.cursor.is_some() { "the next " } @else { "the first " }
             (count_of(read_count, "subject"))
-            @if !query.words().is_empty() && query.by != "name" { " and those that begin with the text" }
+            @if !query.words().is_empty() { " and those that begin with the text" }
             @if let Some(stats) = stats.filter(|stats| !stats.needs_recount) { "; the registry has " samp { (stats.subjects) } }
             ". Narrow the list to sort it."
         })

@@ -3,14 +3,16 @@
 use crate::address::{Address, PageName};
 use crate::error::PageError;
 use crate::page::Page;
-use registrar_explain::browse::{DetailsFilter, SortColumn, SubjectState};
+use registrar_explain::browse::{DetailsFilter, OwnSetting, SortColumn, SubjectState};
+use registrar_formats::search::SearchTerms;
 use registrar_model::{ContextName, Level, SchemaType, Subject};
+use strum::VariantNames;
 
 /// The fewest letters of a prefix for which the search index helps. For a shorter one, every schema would be read.
 pub(super) const INDEXED_LETTERS: usize = 3;
 /// The query parameters that select subjects. The others choose the order and the page.
-const SELECTING: [&str; 11] =
-    ["q", "by", "context", "state", "level", "type", "hideInternal", "older", "group", "within", "scattered"];
+const SELECTING: [&str; 12] =
+    ["q", "by", "context", "state", "level", "own", "type", "hideInternal", "older", "group", "within", "scattered"];
 const STATES: [&str; 5] = ["all", "enabled", "deprecated", "disabled", "deleted"];
 
 /// The column by which the visitor has sorted a list, and in which direction.
@@ -56,6 +58,8 @@ impl<'a> ListQuery<'a> {
             level: fields.one_of("level", &levels)?.and_then(Level::parse),
             schema_type: fields.one_of("type", &types)?.and_then(SchemaType::parse),
             state: state.and_then(|state| state.parse().ok()),
+            own: fields.one_of("own", OwnSetting::VARIANTS)?.and_then(|own| own.parse().ok()),
+            mode: None,
         };
 
         let text = fields.text("q");
@@ -106,9 +110,14 @@ impl<'a> ListQuery<'a> {
 
     pub(super) fn searches_names(&self) -> bool {
         // With a text, a cursor continues the search inside schemas.
-        let is_about_names = matches!(self.by, "" | "name") && self.within.is_none();
+        let is_about_names = matches!(self.by, "" | "name") && self.within.is_none() && !self.has_negation();
         let continues_inside = self.cursor.is_some() && self.could_search_schemas();
         self.words().is_empty() || !self.has_search || (is_about_names && !continues_inside)
+    }
+
+    /// Whether the text negates a term that names its kind. Names would match such a text by its letters.
+    fn has_negation(&self) -> bool {
+        self.by.is_empty() && self.words().split(' ').any(|word| word.starts_with('-') && SearchTerms::is_syntax(word))
     }
 
     /// Whether the text is one that is looked for inside schemas, once the visitor has sent the form.

@@ -9,20 +9,27 @@ use crate::html::time::instant;
 use crate::html::{cut, links, tree};
 use crate::page::Page;
 use maud::{Markup, html};
-use registrar_explain::browse::{Details, DetailsFilter, FoundSubject, SortColumn, details_by_name, details_by_prefix};
+use registrar_client::calls::subject_lists;
+use registrar_explain::browse::{
+    Details, DetailsFilter, FoundSubject, SortColumn, details_by_name, details_by_prefix, name_sort_key,
+};
 use registrar_model::{SchemaType, Subject};
+use std::cmp::Ordering;
 use std::collections::HashMap;
 
 const ROWS: usize = 25;
+/// What separates the two parts of a sort key in a cursor. No subject has a control character.
+const KEY_SEPARATOR: char = '\t';
 const SHOWN_MATCHES: usize = 3;
 /// The most subjects that are filtered or sorted by their details. Each takes two read units on DynamoDB.
 pub(super) const MAX_DETAILED: usize = 20_000;
-const COLUMNS: [(SortColumn, &str); 5] = [
-    (SortColumn::Name, "Subject"),
-    (SortColumn::Type, "Type"),
-    (SortColumn::Level, "Level"),
-    (SortColumn::Versions, "Versions"),
-    (SortColumn::Change, "Last change"),
+const COLUMNS: [(Option<SortColumn>, &str); 6] = [
+    (Some(SortColumn::Name), "Subject"),
+    (Some(SortColumn::Type), "Type"),
+    (Some(SortColumn::Level), "Level"),
+    (Some(SortColumn::Versions), "Versions"),
+    (Some(SortColumn::Change), "Last change"),
+    (None, "Owner"),
 ];
 
 /// A subject in a table, and why it is there.
@@ -31,6 +38,28 @@ pub(super) struct Hit {
     pub(super) reason: Reason,
     /// The versions in which a search inside schemas has found the subject.
     pub(super) found: Option<Box<FoundSubject>>,
+    /// The text by which the table is sorted unless the visitor chooses a column, and then among equal values.
+    rank: String,
+    /// The text by which the chosen column is sorted, or an empty one.
+    value: String,
+}
+
+impl Hit {
+    /// Creates a hit whose place in the table is decided by the text `rank`, which no other hit may have.
+    pub(super) fn new(subject: Subject, reason: Reason, found: Option<Box<FoundSubject>>, rank: String) -> Self {
+        Self { subject, reason, found, rank, value: String::new() }
+    }
+
+    fn sort_key(&self) -> (&str, &str) {
+        (&self.value, &self.rank)
+    }
+}
+
+/// Compares the sort keys of two hits, each of which is a column's value and a rank.
+fn compare_keys(order: Option<Order>, one: (&str, &str), other: (&str, &str)) -> Ordering {
+    let by_value = one.0.cmp(other.0);
+    let is_descending = order.is_some_and(|order| order.is_descending);
+    if is_descending { by_value.reverse() } else { by_value }.then_with(|| one.1.cmp(other.1))
 }
 
 pub(super) enum Reason {
@@ -53,18 +82,17 @@ pub(super) struct SubjectTable {
     pub(super) hits: Vec<Hit>,
     /// Whether `hits` are all that match, and not one part of a longer list. Only then can they be sorted.
     is_whole: bool,
-    /// The details of all `hits`, if a filter or the order has needed them.
-    details: Option<HashMap<Subject, Details>>,
     /// The order that has been applied.
     order: Option<Order>,
     /// Whether the visitor has asked for a filter or order that was not applied, because the list is too long.
     is_too_long: bool,
-    /// How many subjects a filter by level has left out, because the visitor may not read their level.
+    /// How many subjects a filter has left out, because the visitor may not read their level or mode.
     pub(super) unjudged: usize,
 }
 
 impl SubjectTable {
-    pub(super) fn new(hits: Vec<Hit>, is_whole: bool) -> Self {
+    pub(super) fn new(mut hits: Vec<Hit>, is_whole: bool) -> Self {
+        hits.sort_by(|one, other| one.rank.cmp(&other.rank));
         Self { hits, is_whole, ..Self::default() }
     }
 
@@ -84,47 +112,47 @@ impl SubjectTable {
             return Ok(());
         }
 
-        self.order = order;
-        if !needs_details {
-            if let Some(Order { is_descending, .. }) = order {
-                self.hits.sort_by(|one, other| one.subject.cmp(&other.subject));
-                if is_descending {
-                    self.hits.reverse();
-                }
-            }
-            return Ok(());
+        let mut details = HashMap::new();
+        if needs_details {
+            details = read_details(page, &self.hits, prefix).await?;
+            self.unjudged = filter.count_unjudged(self.hits.iter().filter_map(|hit| details.get(&hit.subject)));
+            self.hits.retain(|hit| details.get(&hit.subject).is_some_and(|one| filter.passes(one)));
         }
 
-        let details = read_details(page, &self.hits, prefix).await?;
-        self.unjudged = filter.count_unjudged(self.hits.iter().filter_map(|hit| details.get(&hit.subject)));
-        self.hits.retain(|hit| details.get(&hit.subject).is_some_and(|one| filter.passes(one)));
-        if let Some(Order { column, is_descending }) = order {
-            self.hits
-                .sort_by(|one, other| column.order(is_descending, &details[&one.subject], &details[&other.subject]));
+        if let Some(Order { column, .. }) = order {
+            for hit in &mut self.hits {
+                // Details are missing only if the column is the name.
+                let details = details.get(&hit.subject);
+                hit.value = details.map_or_else(|| name_sort_key(&hit.subject), |details| column.sort_key(details));
+            }
+            self.hits.sort_by(|one, other| compare_keys(order, one.sort_key(), other.sort_key()));
         }
-        self.details = Some(details);
+        self.order = order;
         Ok(())
     }
 
     /// Renders the page of the table that the query parameter `page_parameter` names, with its pager. `further` leads
-    /// to the next part of a list that is not whole.
+    /// to the next part of a list that is not whole. The pager's links end with `fragment`.
     pub(super) async fn render(
         &self,
         page: &Page<'_>,
         query: &ListQuery<'_>,
         label: &str,
-        page_parameter: &'static str,
+        (page_parameter, fragment): (&'static str, &'static str),
         further: Option<Address>,
     ) -> Result<Markup, PageError> {
-        let list_page = PageOfList::read(page, page_parameter, self.hits.len(), ROWS)?;
-        let hits = list_page.of(&self.hits);
-        let details_of_page;
-        let details = if let Some(all) = &self.details {
-            all
-        } else {
-            details_of_page = read_details(page, hits, None).await?;
-            &details_of_page
+        let key = |hit: &Hit| format!("{}{KEY_SEPARATOR}{}", hit.value, hit.rank);
+        let follows = |hit: &Hit, key: &str| {
+            compare_keys(self.order, hit.sort_key(), key.split_once(KEY_SEPARATOR).unwrap_or_default()).is_gt()
         };
+        let list_page =
+            PageOfList::read_sorted(page, page_parameter, &self.hits, ROWS, key, follows)?.opening_at(fragment);
+        let hits = list_page.of(&self.hits);
+
+        // Owners can take further reads, so only those of this page are asked for.
+        let subjects: Vec<_> = hits.iter().map(|hit| &hit.subject).collect();
+        let details = details_by_name(&page.api, &subject_lists::details_with_owners(), &subjects).await?;
+        let details: HashMap<_, _> = details.into_iter().map(by_subject).collect();
         // A subject that is gone since it was listed gets no row.
         let rows = hits.iter().filter_map(|hit| Some(cells(page, query, hit, details.get(&hit.subject)?)));
 
@@ -144,12 +172,11 @@ impl SubjectTable {
         })
     }
 
-    fn heading(&self, query: &ListQuery<'_>, column: SortColumn, label: &str) -> Markup {
+    fn heading(&self, query: &ListQuery<'_>, column: Option<SortColumn>, label: &str) -> Markup {
         // A search inside schemas reads further once it is sorted, so its first part may become whole.
         let may_become_whole = query.could_search_schemas() && query.cursor.is_none() && query.order.is_none();
-        if !self.is_whole && !may_become_whole {
-            return html! { th scope="col" { (label) } };
-        }
+        let is_sortable = self.is_whole || may_become_whole;
+        let (Some(column), true) = (column, is_sortable) else { return html! { th scope="col" { (label) } } };
 
         let own = self.order.filter(|order| order.column == column);
         let is_descending = own.map_or(column.is_usually_descending(), |order| !order.is_descending);
@@ -161,11 +188,15 @@ impl SubjectTable {
     }
 }
 
-/// Renders the notice that a filter by level has left out `count` subjects whose level is hidden, unless there are none.
+/// Renders the notice that a filter has left out `count` subjects whose settings are hidden, unless there are none.
 pub(super) fn unjudged_notice(count: usize) -> Markup {
     html! {
-        @if count > 0 { p.notice.warn { "This leaves out " (count_of(count, "subject")) " whose level you may not read." } }
+        @if count > 0 { p.notice.warn { "This leaves out " (count_of(count, "subject")) " whose level or mode you may not read." } }
     }
+}
+
+fn by_subject(details: Details) -> (Subject, Details) {
+    (Subject::parse(&details.subject), details)
 }
 
 async fn read_details(
@@ -176,37 +207,46 @@ async fn read_details(
     let mut details = Vec::new();
     let mut is_whole = false;
     if let Some(prefix) = prefix.filter(|_| hits.len() > ROWS) {
-        let listed = details_by_prefix(&page.api, Some(prefix), false, MAX_DETAILED).await?;
+        let listed = details_by_prefix(&page.api, subject_lists::details(), Some(prefix), false, MAX_DETAILED).await?;
         is_whole = listed.next.is_none();
         details = listed.items;
     }
-    let by_subject = |one: Details| (Subject::parse(&one.subject), one);
     let mut details: HashMap<_, _> = details.into_iter().map(by_subject).collect();
 
     if !is_whole {
         let missing: Vec<_> =
             hits.iter().map(|hit| &hit.subject).filter(|subject| !details.contains_key(subject)).collect();
-        details.extend(details_by_name(&page.api, &missing).await?.into_iter().map(by_subject));
+        details
+            .extend(details_by_name(&page.api, &subject_lists::details(), &missing).await?.into_iter().map(by_subject));
     }
     Ok(details)
 }
 
-fn cells(page: &Page<'_>, query: &ListQuery<'_>, hit: &Hit, details: &Details) -> [Markup; 5] {
+fn cells(page: &Page<'_>, query: &ListQuery<'_>, hit: &Hit, details: &Details) -> [Markup; 6] {
     let schema_type = details.schema_type.as_deref().and_then(SchemaType::parse);
     [
         html! { (links::subject(page, &hit.subject)) (badges(details)) (reason(page, hit, query.with_older)) },
         html! { (schema_type.map_or("", links::language)) },
-        html! { (details.compatibility_level.as_deref().unwrap_or_default()) },
+        html! { (details.compatibility_level.as_deref().unwrap_or_default()) (own_mark(details.own_level)) },
         html! { samp { (details.version_count) } },
         details.ts.map(instant).unwrap_or_default(),
+        html! { bdi { (cut::line(&details.owners.as_deref().unwrap_or_default().join(", "))) } },
     ]
 }
 
-/// Renders badges for a subject's state and mode, unless they are the usual ones: enabled and READWRITE.
+/// Renders the word that tells a subject's own setting from an inherited one.
+fn own_mark(is_own: Option<bool>) -> Markup {
+    html! { @if is_own == Some(true) { " " span.muted { "(own)" } } }
+}
+
+/// Renders badges for a subject's state and mode, unless they are the usual ones: enabled, and an inherited
+/// READWRITE.
 fn badges(details: &Details) -> Markup {
     html! {
         @if details.state != "ENABLED" { " " (badge(&details.state.to_lowercase())) }
-        @if let Some(mode) = details.mode.as_deref().filter(|mode| *mode != "READWRITE") { " " (badge(mode)) }
+        @if let Some(mode) = details.mode.as_deref().filter(|mode| *mode != "READWRITE" || details.own_mode == Some(true)) {
+            " " (badge(mode)) (own_mark(details.own_mode))
+        }
     }
 }
 

@@ -7,7 +7,7 @@ pub(crate) mod gaps;
 mod git_reader;
 pub(crate) mod moved_types;
 pub(crate) mod own_text;
-mod pairing;
+pub(super) mod pairing;
 pub(crate) mod refusals;
 pub mod registered;
 mod repair;

@@ -32,6 +32,11 @@ pub(crate) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKe
     pairs
 }
 
+/// Maps the key of each schema of `new` to the keys of its earlier versions in `old`, as `check --against` pairs them.
+pub fn pair_folders<'a>(new: &'a SchemaSet, old: &'a SchemaSet) -> BTreeMap<&'a SchemaKey, Vec<&'a SchemaKey>> {
+    pair(new, old, &FormerKeys::new(), true)
+}
+
 /// Pairs each new schema with the old ones that have one of its subjects, one of its former paths, or its path.
 fn pair_by_subject_and_path<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKeys) -> Pairs<'a> {
     let mut pairs = Pairs::new();

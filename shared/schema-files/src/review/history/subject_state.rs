@@ -340,34 +340,22 @@ impl SubjectState {
             return Ok(false);
         }
 
+        let Some(latest) = self.latest(client).await? else { return Ok(false) };
         let mut numbers = registered::numbers(client, &self.name(), false).await?;
-        let Some(latest) = self.pop_enabled(client, &mut numbers).await? else { return Ok(false) };
+        numbers.retain(|number| Some(*number) != self.latest_number());
+
         let group = config.checks().group_of(latest.rules.metadata.as_ref());
         let mut selector = VersionSelector::new(level, group, Reach::Verdict);
         while !selector.is_done()
-            && let Some(earlier) = self.pop_enabled(client, &mut numbers).await?
+            && let Some(number) = numbers.pop()
         {
-            let decides = selector.select(Availability::Live, earlier.rules.metadata.as_ref()) == Role::Decides;
+            let earlier = self.read_version(client, number, true).await?;
+            let decides = selector.select(earlier.availability, earlier.rules.metadata.as_ref()) == Role::Decides;
             if decides && !is_compatible(&latest.schema, &earlier.schema, level, self.policy(settings)) {
                 return Ok(true);
             }
         }
         Ok(false)
-    }
-
-    /// Takes numbers from the end of `numbers` until one is not disabled, and returns that version.
-    async fn pop_enabled(
-        &self,
-        client: &RegistryClient,
-        numbers: &mut Vec<u32>,
-    ) -> Result<Option<StoredVersion>, Failure> {
-        while let Some(number) = numbers.pop() {
-            let version = self.read_version(client, number, true).await?;
-            if version.availability == Availability::Live {
-                return Ok(Some(version));
-            }
-        }
-        Ok(None)
     }
 }
 

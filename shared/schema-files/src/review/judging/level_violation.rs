@@ -6,15 +6,14 @@ use crate::review::history::subject_state::SubjectState;
 use registrar_client::{Failure, RegistryClient};
 use registrar_model::Level;
 
-/// Returns a warning if the latest version of `subject` violates the level that is in force for it.
-pub async fn find_level_violation(client: &RegistryClient, subject: &str) -> Result<Option<String>, Failure> {
-    let state = SubjectState::read(client, subject).await;
-    let settings = Settings::default();
-    let is_violated = state.is_violated_by_latest(client, &settings).await?;
-    Ok(is_violated.then(|| violation_warning(subject, state.level(&settings))))
+/// Returns whether `level` would refuse the latest version of `subject`, if that were registered now.
+pub async fn violates_level(client: &RegistryClient, subject: &str, level: Level) -> Result<bool, Failure> {
+    let settings = Settings { level: Some(level), ..Settings::default() };
+    SubjectState::read(client, subject).await.is_violated_by_latest(client, &settings).await
 }
 
-pub(crate) fn violation_warning(subject: &str, level: Level) -> String {
+/// Returns the sentence which says that the latest version of `subject` violates `level`, and what follows from that.
+pub fn violation_warning(subject: &str, level: Level) -> String {
     format!("the latest version of {subject} already violates {}{}", level.name(), consequence_of_violation(level))
 }
 

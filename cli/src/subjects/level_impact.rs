@@ -1,0 +1,129 @@
+//! Finds out what a new compatibility level does to existing subjects. A registry checks no version when a level
+//! changes, so a subject whose history violates it is noticed only when its next version is refused.
+
+use super::levels::{LevelledSubject, SubjectLevel, read_levels};
+use crate::failure::Failure;
+use crate::terminal::Terminal;
+use registrar_client::calls::{self, Setting};
+use registrar_client::view::{ScopeConfig, inherits_each_option};
+use registrar_client::{RegistryClient, Transport, Workers};
+use registrar_model::{ContextName, Level, Subject};
+use registrar_schema_files::registered::is_denied_or_missing;
+use registrar_schema_files::review::{violates_level, violation_warning};
+use registrar_text::name_some;
+use std::collections::BTreeSet;
+
+/// The effect of giving a level to a subject or context. It is the same before and after the change.
+pub(crate) struct LevelImpact {
+    level: Level,
+    is_of_context: bool,
+    /// The number of subjects to which the level applies.
+    pub(crate) reached: usize,
+    /// The subjects whose latest version violates the level, sorted. For a context, only a transitive level has any,
+    /// since another one lets a harmless change pass whatever came before.
+    pub(crate) violating: Vec<String>,
+    /// The subjects whose level or versions the caller may not read, sorted.
+    pub(crate) unchecked: Vec<String>,
+    /// The contexts and subjects within the context that keep another level, because it is their own.
+    pub(crate) missed: Vec<Subject>,
+}
+
+impl LevelImpact {
+    /// Checks the history of `scope`, or of each subject that inherits its level from the context `scope`.
+    pub(crate) async fn find(client: &RegistryClient, scope: &Subject, level: Level) -> Result<Self, Failure> {
+        let is_of_context = scope.is_context();
+        let (violating, unchecked, missed) = Default::default();
+        let mut impact =
+            Self { level, is_of_context, reached: usize::from(!is_of_context), violating, unchecked, missed };
+        let candidates =
+            if is_of_context { impact.survey_context(client, scope.context()).await? } else { vec![scope.to_string()] };
+
+        let check = async |subject: String| match violates_level(client, &subject, level).await {
+            // A caller may be allowed to configure a subject, and not to read its versions.
+            Err(why) if is_denied_or_missing(&why) => Ok((subject, None)),
+            verdict => Ok((subject, Some(verdict?))),
+        };
+        let workers = Workers { count: Workers::USUAL, reporter: &Terminal::Normal };
+        for (subject, is_violated) in workers.each("histories", candidates, check).await? {
+            match is_violated {
+                Some(true) => impact.violating.push(subject),
+                Some(false) => {}
+                None => impact.unchecked.push(subject),
+            }
+        }
+        impact.violating.sort_unstable();
+        impact.unchecked.sort_unstable();
+        Ok(impact)
+    }
+
+    /// Records which subjects the level of `context` reaches or misses. Returns those whose history must be checked.
+    async fn survey_context(&mut self, client: &RegistryClient, context: &ContextName) -> Result<Vec<String>, Failure> {
+        // From here on, each subject is named in full.
+        client.keep_to_default_context();
+        let prefix = format!(":{}:", if context.is_global() { "*" } else { context.as_str() });
+        let subjects = read_levels(client, &prefix).await?;
+
+        // The level of the global context ends at each context that has its own.
+        let mut exempt_contexts = BTreeSet::new();
+        if context.is_global() {
+            for inner in subjects.iter().map(|one| one.subject.context()).collect::<BTreeSet<_>>() {
+                let scope = Subject::new(inner.clone(), "");
+                let Some(own_level) = own_level_of_context(client, &scope).await? else { continue };
+                exempt_contexts.insert(inner);
+                self.missed.extend((own_level != self.level).then_some(scope));
+            }
+        }
+
+        let mut candidates = Vec::new();
+        for LevelledSubject { subject, level, version_count } in &subjects {
+            match *level {
+                SubjectLevel::Own(own) => self.missed.extend((own != self.level).then(|| subject.clone())),
+                _ if exempt_contexts.contains(subject.context()) => {}
+                SubjectLevel::Unknown => self.unchecked.push(subject.to_string()),
+                SubjectLevel::Inherited(_) => {
+                    self.reached += 1;
+                    if self.level.is_transitive() && *version_count != Some(1) {
+                        candidates.push(subject.to_string());
+                    }
+                }
+            }
+        }
+        Ok(candidates)
+    }
+
+    /// Returns the warnings about the level, which name every violating subject.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let level = self.level.name();
+        let mut warnings = Vec::new();
+        match &self.violating[..] {
+            [] => {}
+            [subject] if !self.is_of_context => warnings.push(violation_warning(subject, self.level)),
+            subjects => warnings.push(format!(
+                "the history of {} of {} subjects violates {level}, so that they refuse even a new description unless they \
+                 get a level of their own: {}",
+                subjects.len(),
+                self.reached,
+                subjects.join(", ")
+            )),
+        }
+        if !self.unchecked.is_empty() {
+            let names = name_some(&self.unchecked);
+            warnings
+                .push(format!("not checked against {level}, because you may not read the level or history: {names}"));
+        }
+        warnings
+    }
+}
+
+/// Returns the level of the context `scope`, or `None` if it inherits that of the global context.
+async fn own_level_of_context(client: &RegistryClient, scope: &Subject) -> Result<Option<Level>, Failure> {
+    let stored = calls::setting(Setting::Config, scope).flag("stored", true).read_as::<ScopeConfig>();
+    match client.call(stored).await.map(|config| config.checks().level) {
+        Err(why) if why.is_not_found() => Ok(None),
+        // Unless each option is inherited separately, any configuration hides the level above it.
+        Ok(None) if !inherits_each_option(client).await? => {
+            Ok(ScopeConfig::read(client, &scope.to_string()).await?.checks().level)
+        }
+        level => level,
+    }
+}
