@@ -56,7 +56,7 @@ REQUESTS = [
         ("diff :.staging: :.:", 1000),
         ("audit --where owner:team-payments --from 0 --limit 10000", 500),
         ("pull --where owner:team-payments", 3000),
-        ("config --level FULL_TRANSITIVE --dry-run", 20_000),
+        ("config --level FULL_TRANSITIVE --dry-run", 2000),
     ]),
 ]
 

@@ -4,14 +4,15 @@
 use super::levels::{LevelledSubject, SubjectLevel, read_levels};
 use crate::failure::Failure;
 use crate::terminal::Terminal;
+use registrar_api::Schema;
 use registrar_client::calls::{self, Setting};
 use registrar_client::view::{ScopeConfig, inherits_each_option};
-use registrar_client::{RegistryClient, Transport, Workers};
+use registrar_client::{RegistryClient, Transport, Whole, Workers};
 use registrar_model::{ContextName, Level, Subject};
 use registrar_schema_files::registered::is_denied_or_missing;
-use registrar_schema_files::review::{violates_level, violation_warning};
+use registrar_schema_files::review::{SubjectState, violates_level, violation_warning};
 use registrar_text::name_some;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 /// The effect of giving a level to a subject or context. It is the same before and after the change.
 pub(crate) struct LevelImpact {
@@ -35,13 +36,22 @@ impl LevelImpact {
         let (violating, unchecked, missed) = Default::default();
         let mut impact =
             Self { level, is_of_context, reached: usize::from(!is_of_context), violating, unchecked, missed };
-        let candidates =
-            if is_of_context { impact.survey_context(client, scope.context()).await? } else { vec![scope.to_string()] };
+        let mut candidates = vec![Candidate { subject: scope.to_string(), state: None }];
+        if is_of_context {
+            let inheriting = impact.survey_context(client, scope.context()).await?;
+            candidates = with_listed_states(client, inheriting).await?;
+        }
 
-        let check = async |subject: String| match violates_level(client, &subject, level).await {
-            // A caller may be allowed to configure a subject, and not to read its versions.
-            Err(why) if is_denied_or_missing(&why) => Ok((subject, None)),
-            verdict => Ok((subject, Some(verdict?))),
+        let check = async |Candidate { subject, state }| {
+            let state = match state {
+                Some(state) => state,
+                None => SubjectState::read(client, &subject).await,
+            };
+            match violates_level(client, &state, level).await {
+                // A caller may be allowed to configure a subject, and not to read its versions.
+                Err(why) if is_denied_or_missing(&why) => Ok((subject, None)),
+                verdict => Ok((subject, Some(verdict?))),
+            }
         };
         let workers = Workers { count: Workers::USUAL, reporter: &Terminal::Normal };
         for (subject, is_violated) in workers.each("histories", candidates, check).await? {
@@ -57,7 +67,11 @@ impl LevelImpact {
     }
 
     /// Records which subjects the level of `context` reaches or misses. Returns those whose history must be checked.
-    async fn survey_context(&mut self, client: &RegistryClient, context: &ContextName) -> Result<Vec<String>, Failure> {
+    async fn survey_context(
+        &mut self,
+        client: &RegistryClient,
+        context: &ContextName,
+    ) -> Result<Vec<LevelledSubject>, Failure> {
         // From here on, each subject is named in full.
         client.keep_to_default_context();
         let prefix = format!(":{}:", if context.is_global() { "*" } else { context.as_str() });
@@ -69,13 +83,14 @@ impl LevelImpact {
             for inner in subjects.iter().map(|one| one.subject.context()).collect::<BTreeSet<_>>() {
                 let scope = Subject::new(inner.clone(), "");
                 let Some(own_level) = own_level_of_context(client, &scope).await? else { continue };
-                exempt_contexts.insert(inner);
+                exempt_contexts.insert(inner.clone());
                 self.missed.extend((own_level != self.level).then_some(scope));
             }
         }
 
         let mut candidates = Vec::new();
-        for LevelledSubject { subject, level, version_count } in &subjects {
+        for one in subjects {
+            let LevelledSubject { subject, level, version_count } = &one;
             match *level {
                 SubjectLevel::Own(own) => self.missed.extend((own != self.level).then(|| subject.clone())),
                 _ if exempt_contexts.contains(subject.context()) => {}
@@ -83,7 +98,7 @@ impl LevelImpact {
                 SubjectLevel::Inherited(_) => {
                     self.reached += 1;
                     if self.level.is_transitive() && *version_count != Some(1) {
-                        candidates.push(subject.to_string());
+                        candidates.push(one);
                     }
                 }
             }
@@ -113,6 +128,43 @@ impl LevelImpact {
         }
         warnings
     }
+}
+
+/// A subject whose history is to be checked, with its state if that is read already.
+struct Candidate {
+    subject: String,
+    state: Option<SubjectState>,
+}
+
+/// Reads the versions of `subjects`, which inherit their level, as one list for each context. That takes far fewer
+/// requests than asking about each. A subject gets no state if the list or its context's configuration may not be all
+/// that there is to know about it.
+async fn with_listed_states(
+    client: &RegistryClient,
+    subjects: Vec<LevelledSubject>,
+) -> Result<Vec<Candidate>, Failure> {
+    let unread = |one: &LevelledSubject| Candidate { subject: one.subject.to_string(), state: None };
+    if subjects.iter().all(|one| one.version_count.is_none()) || inherits_each_option(client).await? {
+        return Ok(subjects.iter().map(unread).collect());
+    }
+
+    let mut candidates = Vec::new();
+    for of_context in subjects.chunk_by(|one, next| one.subject.context() == next.subject.context()) {
+        let first = &of_context[0].subject;
+        let config = ScopeConfig::read(client, &first.to_string()).await?;
+        let list = calls::schemas().with("subjectPrefix", format!(":{}:", first.context().as_str()));
+        let mut versions = HashMap::<_, Vec<_>>::new();
+        for version in client.list(list.read_as::<Vec<Whole<Schema<'static>>>>()).await? {
+            versions.entry(Subject::parse(&version.typed.subject)).or_default().push(version);
+        }
+
+        for one in of_context {
+            let live = versions.remove(&one.subject).filter(|live| one.version_count == Some(live.len() as u64));
+            let state = live.map(|live| SubjectState::of_listed(&one.subject.to_string(), config.clone(), live));
+            candidates.push(Candidate { state, ..unread(one) });
+        }
+    }
+    Ok(candidates)
 }
 
 /// Returns the level of the context `scope`, or `None` if it inherits that of the global context.

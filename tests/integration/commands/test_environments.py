@@ -147,6 +147,10 @@ def test_a_global_level_reaches_only_what_inherits_it_and_counts_disabled_versio
         registry.register(subject, record("A", "int"))
         registry.register(subject, record("A"))
     registry.do("POST", "/subjects/plain/versions/1/disable", {})
+    for schema in (record("A"), record("A") | {"doc": "The latest is disabled."}):
+        registry.register("all-disabled", schema)
+    for version in (1, 2):
+        registry.do("POST", f"/subjects/all-disabled/versions/{version}/disable", {})
 
     def violating(scope, level):
         return json.loads(out(online("config", scope, "--level", level, "--dry-run", "--json")))["violating"]

@@ -17,6 +17,7 @@ use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, Policy, Subject, VersionState};
 use serde_json::{Value, json};
 use std::cell::OnceCell;
+use std::collections::BTreeMap;
 
 /// How many versions of one subject are requested at a time.
 const READ_AHEAD: usize = 8;
@@ -36,6 +37,8 @@ pub struct SubjectState {
     pub(crate) latest_response: Result<Option<Whole<Schema<'static>>>, Failure>,
     latest: OnceCell<Option<StoredVersion>>,
     versions: OnceCell<StoredVersions>,
+    /// The JSON of all live versions by their numbers, if a list of many subjects has had them. They need no request.
+    listed: BTreeMap<u32, Value>,
 }
 
 /// A version of a subject, with the texts of its references.
@@ -73,8 +76,27 @@ impl SubjectState {
         }
 
         let latest_response = registered::find_whole(client, &name, calls::version(&name, "latest")).await;
-        let (latest, versions) = Default::default();
-        Self { asked: subject.to_owned(), alias_of, alias_config, config, latest_response, latest, versions }
+        let (latest, versions, listed) = Default::default();
+        Self { asked: subject.to_owned(), alias_of, alias_config, config, latest_response, latest, versions, listed }
+    }
+
+    /// Returns the state of a subject that is no alias, from its configuration and from all its live versions as
+    /// `GET /schemas` lists them.
+    pub fn of_listed(subject: &str, config: ScopeConfig, live: Vec<Whole<Schema<'static>>>) -> Self {
+        let listed = live.iter().map(|version| (version.typed.version, version.json.clone())).collect();
+        let enabled = live.into_iter().filter(|version| version.json["state"] != VersionState::Disabled.name());
+        let latest_response = Ok(enabled.max_by_key(|version| version.typed.version));
+        let (alias_of, alias_config, latest, versions) = Default::default();
+        Self {
+            asked: subject.to_owned(),
+            alias_of,
+            alias_config,
+            config: Ok(config),
+            latest_response,
+            latest,
+            versions,
+            listed,
+        }
     }
 
     /// Returns the name of the subject that holds the versions.
@@ -190,7 +212,10 @@ impl SubjectState {
 
         // A disabled version is read only with this parameter, and the list does not mark it.
         let call = calls::version(self.name(), number).flag("deleted", true).read_as::<Value>();
-        let json = client.schema(call).await?.json;
+        let json = match self.listed.get(&number) {
+            Some(json) => json.clone(),
+            None => client.schema(call).await?.json,
+        };
         let availability = match json["state"].as_str() {
             _ if !is_live => Availability::Deleted,
             Some(state) if state == VersionState::Disabled.name() => Availability::Disabled,
@@ -341,7 +366,10 @@ impl SubjectState {
         }
 
         let Some(latest) = self.latest(client).await? else { return Ok(false) };
-        let mut numbers = registered::numbers(client, &self.name(), false).await?;
+        let mut numbers: Vec<_> = self.listed.keys().copied().collect();
+        if numbers.is_empty() {
+            numbers = registered::numbers(client, &self.name(), false).await?;
+        }
         numbers.retain(|number| Some(*number) != self.latest_number());
 
         let group = config.checks().group_of(latest.rules.metadata.as_ref());

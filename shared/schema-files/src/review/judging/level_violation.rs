@@ -6,10 +6,10 @@ use crate::review::history::subject_state::SubjectState;
 use registrar_client::{Failure, RegistryClient};
 use registrar_model::Level;
 
-/// Returns whether `level` would refuse the latest version of `subject`, if that were registered now.
-pub async fn violates_level(client: &RegistryClient, subject: &str, level: Level) -> Result<bool, Failure> {
+/// Returns whether `level` would refuse the latest version of a subject, if that were registered now.
+pub async fn violates_level(client: &RegistryClient, subject: &SubjectState, level: Level) -> Result<bool, Failure> {
     let settings = Settings { level: Some(level), ..Settings::default() };
-    SubjectState::read(client, subject).await.is_violated_by_latest(client, &settings).await
+    subject.is_violated_by_latest(client, &settings).await
 }
 
 /// Returns the sentence which says that the latest version of `subject` violates `level`, and what follows from that.
