@@ -54,7 +54,7 @@ async function references_names_the_users_of_earlier_versions(person, { ann }) {
     await ann.register(subject, record(subject, [{ name: 'to', type: 'Place' }]), { references: [{ name: 'Place', subject: 'place', version }] })
   }
   await person.open('subject?subject=place&view=references')
-  assert.deepEqual(await person.rows('Importers that are behind'), [['trips', 'version 1', 'version 1'], ['tours', 'version 1', 'version 3']])
+  assert.deepEqual(await person.rows('Importers that are behind'), [['tours', 'version 1', 'version 3', ''], ['trips', 'version 1', 'version 1', '']])
   await person.open('version?subject=place&version=3&view=references')
   assert.deepEqual(await person.rows('Referrers'), [['tours', 'version 1']])
 }

@@ -39,9 +39,9 @@ async function a_search_finds_by_each_kind(person) {
   const before = await loaded()
   for (const [by, words, expected] of [
     ['Start of the name', 'pa', ['page-views-value', 'payments-value']],
-    ['Record', 'Invoi', ['invoices-value']],
+    ['Record', 'Invoi*', ['invoices-value']],
     ['Field', 'cents', ['money', 'payments-value']],
-    ['Documentation', 'newsl', ['customers-value']],
+    ['Documentation', 'newsl*', ['customers-value']],
     ['Tag', 'PII', ['customers-value', 'orders-value']],
     ['Owner', 'checkout', ['orders-value']],
     ['Record', 'cents', []],
@@ -59,7 +59,7 @@ async function a_search_finds_by_each_kind(person) {
 async function the_list_switches_state_and_context_and_has_pages(person) {
   await person.open('subjects?context=.')
   const orders = (await person.rows('Subjects')).find(([name]) => name === 'orders-value')
-  assert.match(orders.join('|'), new RegExp(`^orders-value\\|Avro\\|BACKWARD_TRANSITIVE\\|3\\|${TIME}$`))
+  assert.match(orders.join('|'), new RegExp(`^orders-value\\|Avro\\|BACKWARD_TRANSITIVE \\(own\\)\\|3\\|${TIME}\\|checkout$`))
   await person.follow('Versions')
   assert.equal((await person.texts(NAMES))[0], 'orders-value')
   await person.choose('State', 'Soft-deleted')
