@@ -31,7 +31,7 @@ async function the_row_of_a_field_leads_to_the_versions_that_have_it(person, { a
   }
   await person.open('subject?subject=dated')
   await person.follow('History of zone')
-  assert.equal((await person.rows('Matches inside schemas'))[0][0], 'dated In versions 2–3, 5: Dated.zone')
+  await person.sees('Dated.zone is in versions 2–3, 5 of dated.')
 }
 
 module.exports = [typing_searches_names_and_enter_also_the_schemas, a_large_list_opens_with_groups, the_row_of_a_field_leads_to_the_versions_that_have_it]

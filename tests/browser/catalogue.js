@@ -78,10 +78,10 @@ async function a_freeze_of_the_default_context_names_what_it_misses(person, { an
   await ann.call('PUT', '/mode/own-mode', { mode: 'READWRITE' })
   await person.open('settings')
   await person.choose('Mode', 'READONLY')
-  await person.submit('Save the mode')
+  await person.submit('Save the settings')
   await person.sees('Settings of the default context', 'These still accept schemas: context .sensors', 'subject own-mode')
   await person.choose('Mode', 'Not set')
-  await person.submit('Save the mode')
+  await person.submit('Save the settings')
   assert.doesNotMatch(await person.text(), /still accept/)
 }
 

@@ -200,8 +200,9 @@ async function a_context_is_created_and_deleted(person, { ann }) {
   await person.submit('Save the context')
   await person.sees('.trial For one afternoon')
   assert.equal((await ann.get('/contexts/.trial')).description, 'For one afternoon')
-  assert.equal(await person.find('button', 'Delete .staging').count(), 0)
-  await person.submit('Delete .trial')
+  assert.equal(await person.find('link', 'Delete .staging').count(), 0)
+  await person.follow('Delete .trial')
+  await person.submit('Delete the context')
   assert.deepEqual(await ann.get('/contexts'), ['.', '.sensors', '.staging'])
 }
 
@@ -215,9 +216,8 @@ async function settings_and_modes_hold_at_every_level_and_name_their_source(pers
   ]) {
     await person.open(`settings?scope=${scope}`)
     await person.choose('Compatibility level', level)
-    await person.submit('Save the configuration')
     await person.choose('Mode', mode)
-    await person.submit('Save the mode')
+    await person.submit('Save the settings')
     await person.open(`subject?subject=${subject}&view=settings`)
     assert.deepEqual((await person.rows('Settings in force')).slice(0, 2), [['Mode', mode, source], ['Compatibility level', level, source]])
     assert.equal((await ann.get(`/config/${subject}?defaultToGlobal=true`)).compatibilityLevel, level)
@@ -226,9 +226,9 @@ async function settings_and_modes_hold_at_every_level_and_name_their_source(pers
   assert.equal(await person.find('link', 'Register a version').count(), 0)
   await person.follow('Change')
   await person.choose('Mode', 'Not set')
-  await person.submit('Save the mode')
+  await person.submit('Save the settings')
   await person.choose('Compatibility level', 'Not set')
-  await person.submit('Save the configuration')
+  await person.submit('Save the settings')
   const inherited = (await person.rows('Settings in force')).slice(0, 2).map(row => row.slice(1))
   assert.deepEqual(inherited, [['READWRITE', 'the default context'], ['FULL', 'the default context']])
 }

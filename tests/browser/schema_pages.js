@@ -78,7 +78,7 @@ async function objects_without_a_name_stay_nested_and_descriptions_take_the_free
 async function the_first_field_is_in_the_upper_half_and_the_text_has_one_tab(person) {
   await at(person, WIDE, async () => {
     await person.open('subject?subject=orders-value')
-    const { y, height } = await person.page.locator('#field-1').boundingBox()
+    const { y, height } = await person.page.locator('.members .row').first().boundingBox()
     assert(y + height <= WIDE.height / 2, `the first field ends at ${y + height} px`)
   })
   await person.open('subject?subject=orders-value&view=stored')

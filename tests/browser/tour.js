@@ -14,18 +14,19 @@ const PHONE_SCREEN = 600
 const BREAKING = { schema: JSON.stringify(JSON.parse(BREAKING_ORDER), null, 2), references: JSON.stringify(ORDER_REFERENCES) }
 const query = fields => new URLSearchParams(fields).toString()
 
-// `download`, `mode` and `sign-out` only take forms, and have no page.
+// `download` and `sign-out` only take forms, and have no page.
 // A stop has an address and a text that the page must show. It may have a status, the name and height of a picture, and a button to press.
 const filled = ({ guid, message }) => [
   ['subjects', ':.sensors:hall-01-value'],
   ['subjects?q=order', 'Inside schemas'],
   ['subjects?q=odrers&sort=versions&type=AVRO', 'The name is similar.'],
-  ['subjects?q=field:coupon&older=true&within=orders-value', 'In versions 2–3'],
+  ['subjects?q=field:coupon&older=true', 'In versions 2–3'],
+  ['field?subject=orders-value&path=shop.Order.coupon', 'is in versions 2–3', { picture: 'field' }],
   ['subjects?context=.', 'payments-value', { picture: 'subjects' }],
   ['subjects?q=tag:PII', 'shop.Customer.email', { picture: 'search' }],
   ['subjects?context=.sensors&sort=change', 'Next page'],
   ['subjects?q=1', 'More subjects have this schema.'],
-  ['subjects?q=nothing', 'No subject matches.'],
+  ['subjects?q=nothing', 'matches.'],
   ['subject?subject=orders-value', 'BACKWARD_TRANSITIVE', { picture: 'subject' }],
   ['subject?subject=orders-value&view=history', 'changes since version 2', { picture: 'history' }],
   ['subject?subject=orders-value&view=settings', 'Compatibility level'],
@@ -65,16 +66,16 @@ const filled = ({ guid, message }) => [
   ['contexts', 'What the next release will use', { picture: 'contexts' }],
   ['lookup?q=1', 'Versions with id', { picture: 'lookup' }],
   [`lookup?q=${guid}`, 'Ids of this guid'],
-  ['lookup?q=999', 'No schema has this id'],
+  ['lookup?q=999', 'has this id or guid'],
   ['decode', 'There is no message yet.'],
   [`decode?message=${message.toString('hex')}`, '1999', { picture: 'decode' }],
   ['decode?message=!', 'The bytes cannot be read', { status: 400 }],
   ['statistics', 'Most active principals', { picture: 'statistics' }],
   ['audit?subject=orders-value', 'key:pipeline', { picture: 'audit' }],
   ['audit', ' more'],
-  ['audit?from=2020-01-01&to=2020-01-31', 'There are no such events.'],
+  ['audit?from=2020-01-01&to=2020-01-31', 'There are no such events'],
   ['refusals?subject=money', 'No refusal is known.'],
-  ['audit?principal=nobody', 'There are no such events.'],
+  ['audit?principal=nobody', 'There are no such events'],
   ['state?subject=orders-value&version=2', 'You can enable it again.'],
   ['state?subject=money&version=1&state=DEPRECATED', '1 subject refers to version 1 of money'],
   ['keys', 'Not allowed', { status: 403 }],
@@ -89,11 +90,11 @@ const filled = ({ guid, message }) => [
 ]
 const EMPTY = [
   ['keys', 'administrator'],
-  ['drafts', 'No draft waits for approval.'],
+  ['drafts', 'waits for approval.'],
   ['exporters', 'There is no exporter.'],
-  ['subjects', 'There are no subjects here yet.'],
-  ['versions', 'There is no such version.'],
-  ['contexts', 'There is no context besides the default one.'],
+  ['subjects', 'There are no subjects here yet'],
+  ['versions', 'There is no such version'],
+  ['contexts', 'besides the default one.'],
   ['settings', 'There are no content rules.'],
   ['statistics', 'No dashboard is named.'],
 ]
@@ -175,7 +176,7 @@ async function tour(browser, { site, empty, folder }) {
   for (const name of ['subject', 'version']) {
     await check(`on a phone, the first screen of a ${name} shows the schema`, async () => {
       await person.open(`${name}?subject=orders-value`)
-      const { y, height } = await person.page.locator('#field-2').boundingBox()
+      const { y, height } = await person.page.locator('.members .row').nth(1).boundingBox()
       assert(y + height <= PHONE_SCREEN, `the second field ends at ${y + height} px`)
     })
   }

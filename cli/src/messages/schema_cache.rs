@@ -7,8 +7,12 @@ use super::topic::fetch_for_topic;
 use super::unfit;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
+use crate::output::note;
+use crate::review::hints::or_noted;
 use registrar_client::RegistryClient;
 use registrar_codecs::{Codec, Guid, SchemaKey, SchemaType};
+use registrar_explain::missing::IdOrigin;
+use registrar_model::ContextName;
 use registrar_text::MAX_BYTES;
 use std::collections::HashMap;
 use std::path::Path;
@@ -38,6 +42,16 @@ pub(crate) struct SchemaCache<'a> {
     topic: Topic,
     known: HashMap<(Topic, SchemaSelector), Result<Rc<FetchedSchema>, Failure>>,
     reader: Option<Rc<FetchedSchema>>,
+}
+
+/// Warns if an id that was looked up without a subject or topic means another schema in other contexts.
+async fn warn_of_namesakes(client: &RegistryClient, id: u32) {
+    let origin = IdOrigin::read(client, &ContextName::default_context(), id).await.map(Some);
+    if let Some(origin) = or_noted("the other contexts that have the id", origin)
+        && let Some(ambiguity) = origin.ambiguity()
+    {
+        note(&format!("warning: {} {ambiguity} Use --subject.", origin.sentence()));
+    }
 }
 
 impl<'a> SchemaCache<'a> {
@@ -105,7 +119,11 @@ impl<'a> SchemaCache<'a> {
             }
         };
         let client = self.client()?;
-        self.runtime.block_on(flags.fetch(&client, key))
+        let schema = self.runtime.block_on(flags.fetch(&client, key))?;
+        if let Some((_, id)) = written_id.filter(|_| !self.flags.needs_resolving()) {
+            self.runtime.block_on(warn_of_namesakes(&client, id.get()));
+        }
+        Ok(schema)
     }
 
     /// Returns the reader schema that `--reader` names, and loads it at the first call. A file is parsed as `language`,

@@ -17,6 +17,20 @@ pub(crate) struct PageError {
     pub(crate) message: String,
 }
 
+/// Rewrites the messages whose garbled wording the API must keep, because it is Confluent's.
+pub(crate) fn in_own_words(message: &str) -> String {
+    if let Some(name) =
+        message.strip_prefix("The specified subject ").and_then(|rest| rest.strip_suffix(" is not a valid."))
+    {
+        return format!("{name} cannot be used as a name here.");
+    }
+    match message.strip_prefix("Subject ").and_then(|rest| rest.strip_suffix(" in context  is in read-only mode")) {
+        Some("null" | "") => "The default context is in read-only mode.".to_owned(),
+        Some(subject) => format!("Subject {subject} is in read-only mode."),
+        None => message.to_owned(),
+    }
+}
+
 impl PageError {
     pub(crate) fn new(status: StatusCode, message: impl Into<String>) -> Self {
         Self { status, code: None, message: message.into() }
@@ -48,18 +62,22 @@ impl PageError {
         Self {
             status: answer.status(),
             code: error.code,
-            message: registrar_client::without_quoted_schema(&error.message),
+            message: in_own_words(&registrar_client::without_quoted_schema(&error.message)),
         }
     }
 
-    /// Shortens the message of an error about an incompatible or invalid schema, for a page that explains the causes
-    /// itself. Other errors stay as they are.
+    /// Shortens the message of an error about an incompatible, invalid or imported schema, for a page that explains the
+    /// causes itself. Other errors stay as they are.
     pub(crate) fn summarized(mut self) -> Self {
         match self.code.and_then(ErrorCode::from_number) {
             Some(ErrorCode::Incompatible | ErrorCode::LegacyIncompatible) => {
                 "The schema is incompatible with an earlier version of this subject.".clone_into(&mut self.message);
             }
             Some(ErrorCode::InvalidSchema) => self.message = registrar_explain::cause_first(self.message).message,
+            Some(ErrorCode::Referenced) => {
+                "Nothing was deleted, because other schemas refer to it. You may not be allowed to read all of them."
+                    .clone_into(&mut self.message);
+            }
             _ => {}
         }
         self

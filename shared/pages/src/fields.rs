@@ -31,6 +31,9 @@ const TEXTS: [&str; 10] = [
 /// The most bytes of a single-line field that has no limit of its own. It is limited because forms and links repeat it.
 pub(crate) const MAX_LINE_FIELD_BYTES: usize = 32 << 10;
 
+/// The hidden field with the name that a form had in its text field when it was shown.
+pub(crate) const OPENED_FIELD: &str = "opened";
+
 /// The names and values of a query or a posted form, in the order sent. An uploaded file becomes a field with its text,
 /// and a field `filename`.
 #[derive(Debug, Default)]
@@ -40,7 +43,7 @@ impl FormFields {
     pub(crate) fn of_query(query: &[u8]) -> Result<Self, PageError> {
         let mut fields = Self::default();
         form_urlencoded::parse(query).try_for_each(|(name, value)| fields.add(&name, &value))?;
-        Ok(fields)
+        Ok(fields.with_trimmed_subject())
     }
 
     pub(crate) async fn of_form(headers: &HeaderMap, body: Bytes) -> Result<Self, PageError> {
@@ -63,7 +66,22 @@ impl FormFields {
             let text = text.map_err(|error| PageError::invalid(format!("The file is not text in UTF-8: {error}.")))?;
             fields.add(&name, &text)?;
         }
-        Ok(fields)
+        Ok(fields.with_trimmed_subject())
+    }
+
+    /// Removes the spaces around a subject's name that the visitor has typed. A name that the form was opened with
+    /// stays, because the API allows such names.
+    fn with_trimmed_subject(mut self) -> Self {
+        let is_typed = self.has(OPENED_FIELD) && self.text(OPENED_FIELD) != self.text("subject");
+        if is_typed && let Some((_, subject)) = self.0.iter_mut().find(|(name, _)| name == "subject") {
+            *subject = subject.trim().to_owned();
+        }
+        self
+    }
+
+    /// Whether the request has this field, even an empty one.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.all(name).next().is_some()
     }
 
     /// Adds a form field, and turns CR LF, which browsers send in a text area, into LF. Fails if the value is too long,
@@ -140,7 +158,9 @@ impl FormFields {
             ["subject", "scope"].map(|name| self.text(name)).into_iter().find(|text| text.starts_with(":."));
         let context = match qualified {
             Some(text) => Some(Subject::parse(text).context().clone()),
-            None => self.given("context").filter(|text| *text != "*").and_then(ContextName::parse_lenient),
+            None => {
+                self.given("context").map(str::trim).filter(|text| *text != "*").and_then(ContextName::parse_lenient)
+            }
         };
         context.filter(|context| !context.is_global()).unwrap_or_else(ContextName::default_context)
     }

@@ -15,7 +15,7 @@ use registrar_access::{Action, Resource};
 use registrar_explain::ExampleSearch;
 use registrar_formats::json_extent;
 use registrar_http::{UiPermissions, UiRequest};
-use registrar_model::Subject;
+use registrar_model::{ContextName, Subject};
 use serde_json::Value;
 
 pub(crate) type PageResult = Result<Response<Bytes>, PageError>;
@@ -107,6 +107,11 @@ impl Page<'_> {
 
     pub(crate) fn may(&self, action: Action, resource: Resource<'_>) -> bool {
         self.ui_permissions.as_ref().is_some_and(|ui_permissions| ui_permissions.may(action, resource))
+    }
+
+    /// Whether the visitor may fetch at least some schemas of a context by their ids.
+    pub(crate) fn may_look_up(&self, context: &ContextName) -> bool {
+        self.ui_request.settings().ids_by_subject || self.may(Action::ReadById, Resource::Context(context))
     }
 
     /// Whether the page should offer a change: the visitor must have the permission, and the registry be no replica.

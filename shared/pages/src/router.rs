@@ -13,6 +13,7 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, FutureExt, join};
 use http::header::{ALLOW, ORIGIN, SET_COOKIE};
 use http::{HeaderValue, Method, Response, StatusCode};
+use maud::{Markup, html};
 use registrar_explain::ExampleSearch;
 use registrar_http::{UiRequest, UiUser};
 
@@ -43,7 +44,8 @@ pub(crate) fn refusal(ui_request: &UiRequest<'_>, error: &PageError) -> Response
     // A 401 would need a challenge, and the browser would ask for a password.
     let ended = PageError::forbidden("Your session has ended. Sign in, and send the form again.");
     let error = if error.status == StatusCode::UNAUTHORIZED { &ended } else { error };
-    let mut response = response::page(error.status, html::layout::of_refusal(&site, error));
+    let mut response =
+        response::page(error.status, html::layout::of_refusal(&site, error, &way_out(ui_request, &site, error)));
     if error.status == StatusCode::METHOD_NOT_ALLOWED {
         response.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD, POST"));
     }
@@ -81,7 +83,8 @@ async fn route_request(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
         let fields = FormFields::of_form(&request.headers, body).await?;
         if !signer.is_token(&session, fields.text("token")) {
             return Err(PageError::forbidden(
-                "The form belongs to another session. Reload the page, and send the form again.",
+                "The form belongs to another session, as after signing in or out in another tab. Nothing was changed. \
+                 Open the form anew.",
             ));
         }
         return respond_in_session(name, ui_request, &site, &signer, &session, fields).await;
@@ -99,6 +102,22 @@ async fn route_request(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
         response.headers_mut().append(SET_COOKIE, signer.write(Cookie::Session, &session)?);
     }
     Ok(response)
+}
+
+/// Renders the links of an error page. Signing in may help after a denial, and a sign-in that fails has to begin again.
+fn way_out(ui_request: &UiRequest<'_>, site: &Site, error: &PageError) -> Markup {
+    let is_signing_in = matches!(
+        ui_request.path().trim_matches('/').parse(),
+        Ok(PageName::SignIn | PageName::Authorize | PageName::Callback)
+    );
+    html! {
+        p.actions {
+            a href=(site.address(PageName::Subjects)) { "Go to the subjects" }
+            @if !ui_request.options().auth.is_open() && (error.is_denial() || is_signing_in) {
+                a href=(site.address(PageName::SignIn)) { "Sign in again" }
+            }
+        }
+    }
 }
 
 fn no_page() -> PageError {
@@ -160,7 +179,9 @@ async fn respond_in_session(
     match response {
         Err(error) if error.status == StatusCode::UNAUTHORIZED && is_post => Err(error),
         Err(error) if error.status == StatusCode::UNAUTHORIZED => Ok(pages::sign_in::first(&page)),
-        Err(error) => Ok(page.show_with(Some(&error), html::layout::title_of(&error), &html::layout::way_out(site))),
+        Err(error) => {
+            Ok(page.show_with(Some(&error), html::layout::title_of(&error), &way_out(ui_request, site, &error)))
+        }
         response => response,
     }
 }
@@ -172,6 +193,7 @@ fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, PageRe
         (PageName::Subject | PageName::Version, false) => pages::subject::show(page).boxed(),
         (PageName::Versions, false) => pages::versions::show(page).boxed(),
         (PageName::Difference, false) => pages::difference::show(page).boxed(),
+        (PageName::Field, false) => pages::field_history::show(page).boxed(),
         // These two change nothing. A long schema or message does not fit into an address, so they also take POST.
         (PageName::Check, _) | (PageName::Register, false) => pages::check::show(page).boxed(),
         (PageName::Decode, _) => pages::decode::show(page).boxed(),
@@ -189,7 +211,8 @@ fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, PageRe
         (PageName::Restore, true) => pages::restore::change(page).boxed(),
         (PageName::Settings, false) => pages::settings::show(page, None).boxed(),
         (PageName::Settings, true) => pages::settings::change(page).boxed(),
-        (PageName::Mode, true) => pages::mode::change(page).boxed(),
+        (PageName::Contexts, false) if page.fields.flag("delete") => pages::context_removal::show(page, None).boxed(),
+        (PageName::Contexts, true) if page.fields.flag("delete") => pages::context_removal::change(page).boxed(),
         (PageName::Contexts, false) => pages::contexts::show(page, None).boxed(),
         (PageName::Contexts, true) => pages::contexts::change(page).boxed(),
         (PageName::Exporters, false) => pages::exporters::show(page).boxed(),

@@ -2,9 +2,11 @@
 
 mod elsewhere;
 mod id;
+mod id_origin;
 pub(crate) mod mistakes;
 
 pub use id::unknown_id;
+pub use id_origin::IdOrigin;
 
 use crate::advice::Advice;
 use crate::exposure::encryption_reminder;

@@ -50,7 +50,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use http::request::Parts;
 use http::{HeaderMap, Method, Request, Response, StatusCode};
-use registrar_access::Principal;
+use registrar_access::EffectivePermissions;
 use registrar_model::Subject;
 use registrar_registry::{Registry, RegistryError};
 use registrar_store::{Deadline, TimeLimit};
@@ -241,8 +241,7 @@ impl HttpService {
         }
 
         if let (Ok(routed), Some(sender)) = (&routed, sender.get()) {
-            let principal = sender.as_ref().map(|permissions| &permissions.principal);
-            return self.refuse_request_with_body(routed, parts, &body, principal, failure);
+            return self.refuse_request_with_body(routed, parts, &body, sender.as_deref(), failure);
         }
         self.refuse(parts, failure, route)
     }
@@ -268,7 +267,7 @@ impl HttpService {
         routed: &RoutedRequest,
         parts: &Parts,
         body: &[u8],
-        sender: Option<&Principal>,
+        sender: Option<&EffectivePermissions>,
         failure: RequestError,
     ) -> Reply {
         let reply = if matches!(failure, RequestError::Registry(_)) {

@@ -10,9 +10,9 @@ use crate::protocol::query::Query;
 use crate::protocol::request_error::RequestError;
 use crate::{HttpService, UiUser};
 use http::request::Parts;
-use registrar_access::{AuthMethod, Principal};
+use registrar_access::{Action, AuthMethod, EffectivePermissions, Resource};
 use registrar_api::{ErrorCode as Code, RefusedRequest, SchemaReference, UNCOUNTED_HEADER};
-use registrar_model::{SchemaType, Subject};
+use registrar_model::{Reference, SchemaType, Subject};
 use registrar_registry::{HiddenId, Permissions, RegistryError};
 use serde::de::IgnoredAny;
 use std::hash::{Hash, Hasher};
@@ -42,7 +42,7 @@ fn describe_refusal(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<Str
                 | Code::LegacyIncompatible
                 | Code::InvalidSchema
         );
-    let records_message = matches!(code, Code::Denied | Code::Disabled | Code::SchemaTooLarge);
+    let records_message = matches!(code, Code::Forbidden | Code::Denied | Code::Disabled | Code::SchemaTooLarge);
 
     let message = match lint_rules {
         Some(names) => format!("{}: {names}", code.meaning()),
@@ -63,6 +63,13 @@ fn describe_refusal(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<Str
         bytes += body.len() + request.references.len() * size_of::<SchemaReference<'_>>();
     }
     (request, bytes)
+}
+
+/// Returns the first subject that a refused schema of `referrer` refers to, and that its sender may not read.
+fn hidden_import(request: &RefusedRequest, referrer: &Subject, sender: &EffectivePermissions) -> Option<Subject> {
+    let mut targets =
+        request.references.iter().map(|reference| Reference::from(reference.clone()).target(referrer.context()));
+    targets.find(|target| target.check().is_ok() && !sender.allow(Action::ReadSubject, Resource::Subject(target)))
 }
 
 #[derive(serde::Deserialize)]
@@ -92,7 +99,7 @@ impl HttpService {
         routed: &RoutedRequest,
         parts: &Parts,
         body: &[u8],
-        sender: Option<&Principal>,
+        sender: Option<&EffectivePermissions>,
         refusal: &ErrorResponse,
         lint_rules: Option<String>,
     ) {
@@ -107,11 +114,20 @@ impl HttpService {
 
         // The note shows a schema of the subject that refused it, so it belongs to the readers of that subject.
         let subject = &routed.alias_target.get().map_or_else(|| subject.clone(), ToString::to_string);
-        let principal = sender.map_or(AuthMethod::Anonymous.name(), Principal::name);
+        let principal = sender.map_or(AuthMethod::Anonymous.name(), |sender| sender.principal.name());
         let normalize =
             parts.uri.query().unwrap_or_default().split('&').any(|pair| pair.eq_ignore_ascii_case("normalize=true"));
 
         let (mut request, bytes) = describe_refusal(body, refusal, lint_rules);
+        if let Some(sender) =
+            sender.filter(|_| refusal.code == Code::InvalidSchema && !self.shared.options.auth.only_reports())
+            && let Some(hidden) = hidden_import(&request, &Subject::parse(subject), sender)
+        {
+            request.message = format!(
+                "The schema refers to {hidden}, which this principal may not read, so the reference counts as missing. \
+                 It needs the permission readSubject there, as by the role viewer."
+            );
+        }
         operation.clone_into(&mut request.operation);
         principal.clone_into(&mut request.principal);
         request.normalize = normalize;

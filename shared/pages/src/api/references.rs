@@ -147,7 +147,10 @@ impl Api<'_> {
     pub(crate) async fn texts(self, context: &ContextName, content: &Content) -> Result<Vec<NamedText>, PageError> {
         let TransitiveReferences { targets, texts } = self.transitive_references(context, content).await?;
         if let Some(hidden) = targets.iter().find(|target| !target.is_readable) {
-            let message = format!("The schema refers to subject '{}', which you may not read.", hidden.subject);
+            let message = format!(
+                "The schema refers to subject '{}', which you may not read. That needs the permission readSubject.",
+                hidden.subject
+            );
             return Err(PageError::forbidden(message));
         }
         self.ui_request.admit(content.schema.len()).await;

@@ -44,24 +44,29 @@ pub(crate) fn curl_of(page: &Page<'_>, method: &str, route: &str, body: Option<&
     code::plain("Command", &lines.join(" \\\n  "))
 }
 
-/// Renders the `curl` command that registers a small example schema under `subject`.
-pub(crate) fn register(page: &Page<'_>, subject: &Subject) -> Markup {
-    curl(page, &calls::register(name_of(subject), json!({ "schema": FIRST_SCHEMA })))
+/// Renders a `command` below the words that `lead` to it.
+pub(crate) fn suggestion(lead: &str, command: &Markup) -> Markup {
+    html! { p { (lead) } (command) }
 }
 
-/// Renders the `curl` command that registers an example schema under the subject `example-value` in the visitor's
-/// context. No real subject is likely to have that name.
-pub(crate) fn register_first(page: &Page<'_>) -> Markup {
-    register(page, &Subject::new(page.fields.context(), "example-value"))
+/// Suggests the `curl` command that registers a small example schema under `subject`, if the visitor may do that.
+pub(crate) fn register(page: &Page<'_>, lead: &str, subject: &Subject) -> Markup {
+    let call = calls::register(name_of(subject), json!({ "schema": FIRST_SCHEMA }));
+    html! { @if page.may_register(subject) { (suggestion(lead, &curl(page, &call))) } }
 }
 
-/// Renders the empty state of a page: what is missing, what to do next, and the command that does it.
-pub(crate) fn empty(what: &str, next: &Markup, command: &Markup) -> Markup {
+/// Suggests registering an example schema under the subject `example-value` in the visitor's context, if they may do
+/// that. No real subject is likely to have that name.
+pub(crate) fn register_first(page: &Page<'_>, lead: &str) -> Markup {
+    register(page, lead, &Subject::new(page.fields.context(), "example-value"))
+}
+
+/// Renders the empty state of a page: what is missing, and what the visitor can do next.
+pub(crate) fn empty(what: &str, next: &Markup) -> Markup {
     html! {
         div.empty {
             p.lead { (what) }
-            p { (next) }
-            (command)
+            (next)
         }
     }
 }

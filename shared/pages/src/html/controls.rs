@@ -4,6 +4,7 @@ use super::cut::TruncatedList;
 use crate::address::{Address, PageName};
 use crate::byte_budget;
 use crate::error::PageError;
+use crate::fields::OPENED_FIELD;
 use crate::page::Page;
 use maud::{Markup, Render, html};
 
@@ -35,6 +36,12 @@ pub(crate) fn text_field(label: &str, name: &str, value: &str) -> Markup {
             input id=(name) type="text" name=(name) value=(value) autocomplete="off" autocapitalize="none" spellcheck="false";
         }
     }
+}
+
+/// Renders the text field for the name of a subject. What the visitor types into it is trimmed.
+pub(crate) fn subject_field(page: &Page<'_>) -> Markup {
+    let name = page.fields.text("subject");
+    html! { (hidden(OPENED_FIELD, &name)) (text_field("Subject", "subject", name)) }
 }
 
 pub(crate) fn text_area(label: &str, name: &str, value: &str, rows: u8) -> Markup {

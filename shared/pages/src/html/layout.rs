@@ -61,7 +61,7 @@ pub(crate) fn with_toolbar(
     document(page.site, title, &header, &main)
 }
 
-pub(crate) fn of_refusal(site: &Site, error: &PageError) -> Markup {
+pub(crate) fn of_refusal(site: &Site, error: &PageError, way_out: &Markup) -> Markup {
     let header = html! {
         a.brand href=(site.address(PageName::Subjects)) {
             img src=(ICON.address(site)) alt="";
@@ -73,7 +73,7 @@ pub(crate) fn of_refusal(site: &Site, error: &PageError) -> Markup {
         div.notice.bad role="alert" {
             samp { (cut::line(&error.message)) }
         }
-        (way_out(site))
+        (way_out)
     };
     document(site, title_of(error), &header, &main)
 }
@@ -84,14 +84,6 @@ pub(crate) fn title_of(error: &PageError) -> &'static str {
         StatusCode::FORBIDDEN => "Not allowed",
         status if status.is_server_error() => "Try again later",
         _ => "This did not work",
-    }
-}
-
-pub(crate) fn way_out(site: &Site) -> Markup {
-    html! {
-        p {
-            a href=(site.address(PageName::Subjects)) { "Go to the subjects" }
-        }
     }
 }
 
@@ -152,7 +144,7 @@ fn account(page: &Page<'_>) -> Markup {
 /// Renders the main menu of the web UI. Entries that the visitor lacks the permission for, such as Audit, are left out.
 fn navigation(page: &Page<'_>) -> Markup {
     let context = page.fields.context();
-    let reads_ids = page.may(Action::ReadById, Resource::Context(&context));
+    let reads_ids = page.may_look_up(&context);
     let scope = Subject::new(context, "");
     let has_destinations = !page.ui_request.settings().exporter_destinations.is_empty();
 
@@ -160,7 +152,7 @@ fn navigation(page: &Page<'_>) -> Markup {
         (PageName::Subjects, "Subjects", true),
         (PageName::Check, "Check", true),
         (PageName::Drafts, "Drafts", true),
-        (PageName::Lookup, "Look up", reads_ids || page.ui_request.settings().ids_by_subject),
+        (PageName::Lookup, "Look up", reads_ids),
         (PageName::Decode, "Decode", true),
     ];
     let minor_entries = [
@@ -199,13 +191,13 @@ fn section_of(page: PageName) -> PageName {
         PageName::Subject
         | PageName::Version
         | PageName::Difference
+        | PageName::Field
         | PageName::State
         | PageName::Delete
         | PageName::Restore
         | PageName::Refusals => PageName::Subjects,
         PageName::Register => PageName::Check,
         PageName::Draft => PageName::Drafts,
-        PageName::Mode => PageName::Settings,
         PageName::Versions => PageName::Statistics,
         other => other,
     }

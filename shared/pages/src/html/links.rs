@@ -2,7 +2,7 @@
 
 use super::cut::breakable;
 use super::time::instant;
-use crate::address::{Address, PageName};
+use crate::address::PageName;
 use crate::api::answers::StoredVersion;
 use crate::page::Page;
 use maud::{Markup, html};
@@ -32,18 +32,22 @@ pub(crate) fn version_ranges(page: &Page<'_>, subject: &Subject, versions: &Vers
     }
 }
 
+/// Renders a schema id, as a link if the visitor may look it up.
 pub(crate) fn id(page: &Page<'_>, context: &ContextName, id: u32) -> Markup {
     html! {
-        a href=(page.to(PageName::Lookup).within(context).with("q", id)) { "id " (id) }
+        @if page.may_look_up(context) {
+            a href=(page.to(PageName::Lookup).within(context).with("q", id)) { "id " (id) }
+        } @else { "id " samp { (id) } }
     }
 }
 
-/// Renders a link to the settings of a subject, a context or all contexts.
+/// Renders the name of a subject, a context or all contexts, as a link to its settings if the visitor may read them.
 pub(crate) fn scope(page: &Page<'_>, scope: &Subject) -> Markup {
+    let name = html! { bdi { (scope_name(scope)) } };
     html! {
-        a href=(page.to(PageName::Settings).with("scope", scope)) {
-            bdi { (scope_name(scope)) }
-        }
+        @if page.may(Action::ReadConfig, Resource::of_scope(scope)) {
+            a href=(page.to(PageName::Settings).with("scope", scope)) { (name) }
+        } @else { (name) }
     }
 }
 
@@ -87,23 +91,4 @@ pub(crate) fn language(schema_type: SchemaType) -> &'static str {
         SchemaType::Json => "JSON Schema",
         SchemaType::Protobuf => "Protobuf",
     }
-}
-
-/// Returns the URL of the search for the versions of `subject` that have a field, in the type `record` if one is given.
-/// Returns `None` if there is no search, or if a name cannot be written as a search term.
-pub(crate) fn history_of_field(
-    page: &Page<'_>,
-    subject: &Subject,
-    record: Option<&str>,
-    field: &str,
-) -> Option<Address> {
-    const MAX_NAME_BYTES: usize = 400;
-    let is_searchable = |name: &str| !name.is_empty() && name.len() <= MAX_NAME_BYTES && !name.contains('"');
-    if !page.ui_request.settings().search || !is_searchable(field) {
-        return None;
-    }
-
-    let record_term = record.filter(|name| is_searchable(name)).map(|name| format!(" record:\"{name}\""));
-    let terms = format!("field:\"{field}\"{}", record_term.unwrap_or_default());
-    Some(page.to(PageName::Subjects).with("q", terms).with("within", subject).flag("older", true))
 }

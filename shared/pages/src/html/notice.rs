@@ -20,12 +20,14 @@ pub(crate) enum SuccessNotice {
     RegisteredWithoutComments,
     RegisteredWithLoss,
     RegisteredBefore,
+    RegisteredAlready,
     Proposed,
     Discarded,
     Deleted,
     DeletedPermanently,
     Resending,
     Restored,
+    Resuming,
     Saved,
     SignedOut,
     SignedOutInBrowser,
@@ -47,22 +49,24 @@ impl Render for SuccessNotice {
             Self::RegisteredBefore => {
                 "Nothing was added: this older version has the schema already, and a newer one stays the latest. To roll back, delete the newer versions."
             }
+            Self::RegisteredAlready => "Nothing was added: this version has the schema already.",
             Self::Proposed => "The draft waits for approval.",
             Self::Discarded => "The draft is discarded.",
             Self::Deleted => "Soft-deleted. Records with its id can still be read, and it can be undeleted.",
             Self::DeletedPermanently => "Deleted permanently.",
             Self::Resending => "The webhook will send again. Load this page again to see the result.",
             Self::Restored => "Undeleted.",
+            Self::Resuming => "The exporter will try again. Load this page again to see the result.",
             Self::Saved => "Saved.",
             Self::SignedOut => "You are signed out.",
             Self::SignedOutInBrowser => {
                 "You are signed out in this browser only. This server cannot write now, so a copy of the session's cookie stays valid for up to 8 hours."
             }
         };
-        let tone = if matches!(self, Self::RegisteredWithLoss | Self::RegisteredBefore | Self::SignedOutInBrowser) {
-            "warn"
-        } else {
-            "good"
+        let tone = match self {
+            Self::RegisteredWithLoss | Self::RegisteredBefore | Self::SignedOutInBrowser => "warn",
+            Self::RegisteredAlready | Self::Resending | Self::Resuming => "plain",
+            _ => "good",
         };
         html! {
             p.notice.(tone) role="status" { (text) }
@@ -104,7 +108,7 @@ pub(crate) fn badge(word: &str) -> Markup {
         "deprecated" | "retrying" | "loses data" | "undecided" | "changed" | "warning" | "WARN" | "PAUSED"
         | "IMPORT" | "READONLY" | "READONLY_OVERRIDE" => "warn",
         "deleted" | "stopped" | "feed off" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR"
-        | "unauthorized" => "bad",
+        | "unauthorized" | "expired" | "FAILING" | "NOT RUNNING" | "undelivered" | "not configured" => "bad",
         _ => "plain",
     };
     html! {

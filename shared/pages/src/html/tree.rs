@@ -1,6 +1,7 @@
 //! Renders the types of a schema, each as a section with a table of its fields. A large schema also gets an index and a
 //! filter.
 
+mod anchors;
 mod row;
 mod sections;
 mod uses;
@@ -17,7 +18,7 @@ use row::{Columns, RowRenderer};
 use sections::Section;
 use serde_json::Value;
 
-pub(crate) use row::anchor;
+pub(crate) use anchors::{Anchors, anchor};
 pub(crate) use uses::{OutsideUses, TypeUse, Uses};
 
 /// The fewest types of a schema that gets an index, and the fewest rows of one that gets a filter without an index.
@@ -44,11 +45,18 @@ pub(crate) fn of(page: &Page<'_>, schema: &ShownSchema<'_>, mut uses: OutsideUse
     let tags = metadata_tags(schema.metadata);
     let rows = field_tree(schema.outline, &tags).map_err(PageError::unfit)?;
     let types = TypeNames::of(schema.outline, &rows, schema.imported);
-    uses.add_own(&rows, &types);
+    let anchors = Anchors::of(&rows, &types);
+    uses.add_own(&rows, &types, &anchors);
 
     let sections = sections::of(schema.outline, &rows);
-    let renderer =
-        RowRenderer { page, subject: schema.subject, types: &types, uses: &uses, encryption: schema.encryption };
+    let renderer = RowRenderer {
+        page,
+        subject: schema.subject,
+        types: &types,
+        anchors: &anchors,
+        uses: &uses,
+        encryption: schema.encryption,
+    };
     let mut shown_rows = 0;
     let mut shown_sections = Vec::new();
     for section in &sections {
@@ -68,7 +76,7 @@ pub(crate) fn of(page: &Page<'_>, schema: &ShownSchema<'_>, mut uses: OutsideUse
             @if has_index || shown_rows > FILTERED_ROWS {
                 div.finder {
                     (filter())
-                    @if has_index { (index(page, shown_sections.iter().map(|(section, _)| *section).collect())) }
+                    @if has_index { (index(page, &anchors, shown_sections.iter().map(|(section, _)| *section).collect())) }
                 }
             }
             div.tree { @for (_, markup) in &shown_sections { (markup) } }
@@ -89,7 +97,7 @@ fn render_section(renderer: &RowRenderer<'_>, section: &Section<'_>) -> Option<(
     let shown_members = &section.members[..lines.items().len()];
 
     let markup = html! {
-        section.type id={ "field-" (section.index) } {
+        section.type id=(renderer.anchors.own(section.index)) {
             (heading)
             @if !shown_members.is_empty() {
                 table.members aria-label=(section.label()) {
@@ -113,9 +121,9 @@ fn filter() -> Markup {
 }
 
 /// Renders a link to each section, in alphabetical order.
-fn index(page: &Page<'_>, mut sections: Vec<&Section<'_>>) -> Markup {
+fn index(page: &Page<'_>, anchors: &Anchors, mut sections: Vec<&Section<'_>>) -> Markup {
     sections.sort_by_cached_key(|section| section.short_name().to_lowercase());
-    let link = |section: &&Section<'_>| html! { a href={ "#field-" (section.index) } { bdi { (unbroken(&section.short_name())) } } };
+    let link = |section: &&Section<'_>| html! { a href={ "#" (anchors.own(section.index)) } { bdi { (unbroken(&section.short_name())) } } };
     let links = TruncatedList::of(page, sections.len(), sections.iter().map(link));
     html! { nav.index aria-label="Types" { (links) (links.note("types", "The others follow on this page.")) } }
 }

@@ -1,34 +1,42 @@
 //! The page that lists the audit log, newest first (`docs/security/audit.md`).
 
-use crate::address::PageName;
-use crate::api::ListPage;
+mod selection;
+
+use crate::address::{Address, PageName};
 use crate::api::answers::Event;
-use crate::error::PageError;
-use crate::html::controls::{cursor_pager, date_field, folded_filters, hidden_context, long_table, select, text_field};
+use crate::api::{ListPage, name_of};
+use crate::html::controls::{
+    cursor_pager, date_field, folded_filters, hidden_context, long_table, select, subject_field, text_field,
+};
 use crate::html::notice::badge;
-use crate::html::time::{instant, millis_of_day};
+use crate::html::time::instant;
 use crate::html::{command, cut, links};
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
-use registrar_client::calls;
+use registrar_access::{Action, Resource};
+use registrar_client::scopes_above;
 use registrar_model::{ChangeKind, OUTCOMES};
 use registrar_text::in_words;
+use selection::{EVENTS, exact_subject};
 use std::collections::BTreeMap;
 
-const EVENTS: usize = 200;
 /// The fewest routine audit events of one principal, such as registrations, that are folded into one table row. They
 /// must follow each other at most `MAX_PAUSE_MILLIS` apart.
 const LEAST_GROUPED: usize = 5;
 const MAX_PAUSE_MILLIS: u64 = 10_000;
-/// How many audit events a page reads when it filters by principal or outcome, which the REST API cannot do.
-const LOOKED_AT: usize = 1_000;
 const FILTERS: [&str; 8] = ["subject", "principal", "outcome", "from", "to", "since", "until", "context"];
 
 /// Shows one page of the audit trail below its filters. The query parameters `since` and `until` are milliseconds since
 /// 1970, and `from` and `to` are days in UTC. All bounds are included.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
-    let ListPage { items, next } = events(page).await?;
+    let (ListPage { items, next }, error) = match selection::events(page).await {
+        Ok(events) => (events, None),
+        Err(error) if error.status == http::StatusCode::BAD_REQUEST => {
+            (ListPage { items: Vec::new(), next: None }, Some(error))
+        }
+        Err(error) => return Err(error),
+    };
 
     let first_page =
         FILTERS.iter().fold(page.to(PageName::Audit), |address, name| address.with(name, fields.text(name)));
@@ -36,9 +44,9 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let has_time_span = fields.given("since").or(fields.given("until")).is_some();
 
     let why_empty = if page.ui_request.options().audit.days == 0 {
-        "The audit is off: REGISTRAR_AUDIT_DAYS is zero."
+        "The audit is off: REGISTRAR_AUDIT_DAYS is zero.".to_owned()
     } else {
-        "There are no such events."
+        format!("There are no such events{}.", page.limit_of_permissions())
     };
     let outcomes = OUTCOMES.iter().map(|outcome| (*outcome, in_words(outcome)));
     let outcomes = [("", "All".to_owned())].into_iter().chain(outcomes);
@@ -51,15 +59,17 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         (date_field("Last day, in UTC", "to", fields.text("to")))
     };
 
-    Ok(page.show(
+    Ok(page.show_with(
+        error.as_ref(),
         "Audit trail",
         &html! {
             form.filters role="search" action=(page.to(PageName::Audit)) {
-                div.grow { (text_field("Subject", "subject", fields.text("subject"))) }
+                div.grow { (subject_field(page)) }
                 button { "Filter" }
                 (hidden_context(page))
                 (folded_filters(active_count, &filters))
             }
+            (scope_note(page, &first_page))
             @if has_time_span {
                 p {
                     "These are the events of a span of time. "
@@ -79,57 +89,37 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 })
             } @else if next.is_some() {
                 p.notice { "There is no such event in this part of the trail. Continue on the next page." }
-            } @else {
-                ({
-                    command::empty(
-                        why_empty,
-                        &html! { "Each change leaves an event, such as this one:" },
-                        &command::register_first(page),
-                    )
-                })
+            } @else if error.is_none() {
+                (command::empty(&why_empty, &command::register_first(page, "Each change leaves an event, such as this one:")))
             }
             (cursor_pager(page, first_page, next))
         },
     ))
 }
 
-async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
-    let fields = &page.fields;
-    let principal = fields.given("principal");
-    let outcome = fields.one_of("outcome", OUTCOMES)?;
-
-    let (since, until) = time_span(page)?;
-    let list = calls::access::audit().flag("newestFirst", true).with_each("subject", fields.subject().ok());
-    let list = list.with_each("from", until).with_each("cursor", fields.given("cursor"));
-    let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { EVENTS };
-    let ListPage { mut items, next } = page.api.list::<Event>(list.with("limit", limit)).await?;
-
-    // The newest events come first, so the next page would have only older ones.
-    let has_passed_since = items.last().is_some_and(|last| last.time < since);
-    let next = if has_passed_since { None } else { next };
-    items.retain(|event| {
-        event.time >= since
-            && principal.is_none_or(|name| name == event.principal)
-            && outcome.is_none_or(|name| name == event.outcome)
-    });
-    Ok(ListPage { items, next })
-}
-
-/// Returns the first millisecond of the events to show, and the last one if there is such a bound.
-fn time_span(page: &Page<'_>) -> Result<(u64, Option<u64>), PageError> {
-    let day = |name: &str| {
-        let invalid = || PageError::invalid(format!("'{name}' is not a day such as 2026-12-25."));
-        page.fields.given(name).map(|text| millis_of_day(text).ok_or_else(invalid)).transpose()
-    };
-    let first_day = day("from")?.map(|millis| *millis.start());
-    let last_day = day("to")?.map(|millis| *millis.end());
-    if first_day.zip(last_day).is_some_and(|(first, last)| first > last) {
-        return Err(PageError::invalid("The first day is after the last day."));
+/// Renders which events the list leaves out because of the visitor's context, or of the subject in the filter.
+fn scope_note(page: &Page<'_>, first_page: &Address) -> Markup {
+    let context = page.fields.context();
+    let subject = exact_subject(page).filter(|subject| !subject.is_context());
+    let mut scopes: Vec<_> = subject.iter().flat_map(scopes_above).skip(1).collect();
+    scopes.retain(|scope| page.may(Action::ReadAudit, Resource::of_scope(scope)));
+    html! {
+        @if !scopes.is_empty() {
+            p.muted {
+                "Changes of the settings that this subject inherits are among the events of "
+                @for (index, scope) in scopes.iter().enumerate() {
+                    @if index > 0 { " and of " }
+                    a href=(page.to(PageName::Audit).with("subject", name_of(scope))) { bdi { (links::scope_name(scope)) } }
+                }
+                "."
+            }
+        } @else if page.fields.given("subject").is_none() && !context.is_default() {
+            p.muted {
+                "These are the events of the context " bdi { (context.as_str()) } ". "
+                a href=(first_page.clone().with("context", "")) { "Show all contexts" }
+            }
+        }
     }
-
-    let since = page.fields.number("since")?.max(first_day).unwrap_or(0);
-    let until = [page.fields.number("until")?, last_day].into_iter().flatten().min();
-    Ok((since, until))
 }
 
 /// Groups audit events into table rows. A run of at least `LEAST_GROUPED` routine events by one principal shares a row,
@@ -154,8 +144,7 @@ fn groups<'a>(page: &Page<'_>, events: &'a [Event]) -> Vec<&'a [Event]> {
             && newer.principal == older.principal
             && newer.time.abs_diff(older.time) <= MAX_PAUSE_MILLIS
     };
-    let size =
-        |run: &[Event]| if run.len() < LEAST_GROUPED || page.fields.given("subject").is_some() { 1 } else { EVENTS };
+    let size = |run: &[Event]| if run.len() < LEAST_GROUPED || exact_subject(page).is_some() { 1 } else { EVENTS };
     events.chunk_by(belong_together).flat_map(|run| run.chunks(size(run))).collect()
 }
 
@@ -194,9 +183,20 @@ fn place(page: &Page<'_>, event: &Event) -> Markup {
         @if let Some(version) = event.version {
             a href=(page.to_version(subject, version)) { bdi { (cut::breakable(&subject.to_string())) } }
             ", version " samp { (version) }
+        } @else if is_about_registry(event) {
+            "the registry"
         } @else if subject.is_context() { (links::scope(page, subject)) } @else { (links::subject(page, subject)) }
         @if let Some(id) = event.id { ", id " samp { (id) } }
     }
+}
+
+/// Whether an event is about the registry as a whole, such as one of its keys. Its subject is that of the default context.
+fn is_about_registry(event: &Event) -> bool {
+    let is_setting = matches!(
+        ChangeKind::parse(&event.outcome),
+        Some(ChangeKind::ConfigChanged | ChangeKind::ConfigDeleted | ChangeKind::ModeChanged | ChangeKind::ModeDeleted)
+    );
+    event.subject.is_context() && event.subject.context().is_default() && !is_setting
 }
 
 fn detail(event: &Event) -> Markup {

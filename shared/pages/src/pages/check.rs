@@ -2,7 +2,7 @@
 
 use super::check_report::{NextStep, Report};
 use super::posted::SchemaForm;
-use super::{check_report, imports, in_force, invalid, mode};
+use super::{check_report, imports, in_force, inherited, invalid, mode};
 use crate::address::PageName;
 use crate::api::none_if_denied;
 use crate::error::PageError;
@@ -17,14 +17,23 @@ use registrar_client::view::alias_in;
 use registrar_model::Subject;
 
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
-    let posted = SchemaForm::read(page).await?;
+    let mut posted = SchemaForm::read(page).await?;
     let is_sent = page.ui_request.request().method == Method::POST || page.fields.given("schema").is_some();
     if !is_sent {
         let next_step = if page.name == PageName::Register { NextStep::Register } else { NextStep::Check };
         return with_form(page, &posted, None, &Report { next_step, ..Report::default() }).await;
     }
 
-    match check_report::of(page, &posted, false).await {
+    let mut report = check_report::of(page, &posted, false).await;
+    // The fix is found anew, because the visitor may have edited the text since it was suggested.
+    if page.fields.flag("fix")
+        && let Ok(Report { fix: Some(fixed), .. }) = &mut report
+    {
+        posted.schema = std::mem::take(fixed);
+        report = Box::pin(check_report::of(page, &posted, false)).await;
+    }
+
+    match report {
         Ok(report) => {
             let markup = html! { (report.markup) (share(&posted.address(page))) };
             with_form(page, &posted, None, &Report { markup, ..report }).await
@@ -47,7 +56,8 @@ pub(crate) async fn with_form(
     let target = target(page).await?;
     let alias = target.as_ref().filter(|target| page.fields.subject().is_ok_and(|asked| asked != **target));
     let buttons = buttons(page, target.as_ref(), report).await?;
-    let form = posted.form(page, &imports::offers(page, posted).await?, &buttons);
+    let inherited = Box::pin(inherited::of(page, target.as_ref(), posted)).await?;
+    let form = posted.form(page, &imports::offers(page, posted).await?, &inherited, &buttons);
     let has_verdict = error.is_some() || !report.markup.0.is_empty();
 
     let mut response = page.show(

@@ -6,7 +6,7 @@ use super::gate::{Harm, Judged};
 use super::posted::SchemaForm;
 use super::{explained, invalid};
 use crate::api::answers::{Validation, Violation};
-use crate::error::PageError;
+use crate::error::{PageError, in_own_words};
 use crate::html::controls::table;
 use crate::html::cut::{self, TruncatedList};
 use crate::html::editor::EditorLines;
@@ -40,6 +40,8 @@ pub(crate) struct Report {
     pub(crate) next_step: NextStep,
     /// The box that confirms the findings, which belongs in the form.
     pub(crate) confirmation: Markup,
+    /// The text of the schema with the suggested fix, if the report offers one.
+    pub(crate) fix: Option<String>,
 }
 
 /// Validates the posted schema with the registry, and renders the verdict, its causes, the steps of the check and the
@@ -73,14 +75,14 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
         (changes)
     };
 
-    let next_step = if causes.offers_fix {
+    let next_step = if causes.fix.is_some() {
         NextStep::ApplyFix
     } else if judged.validation.is_valid && harm != Harm::Refused && !is_refused {
         NextStep::Register
     } else {
         NextStep::Check
     };
-    Ok(Report { markup, next_step, confirmation: judged.confirmation(page) })
+    Ok(Report { markup, next_step, confirmation: judged.confirmation(page), fix: causes.fix })
 }
 
 async fn only_parsed(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, PageError> {
@@ -124,9 +126,7 @@ fn verdict(page: &Page<'_>, judged: &Judged<'_>, harm: Harm) -> Markup {
                 }
                 (true, _, Some(version)) => {
                     strong { "It would be accepted" }
-                    ", as "
-                    a href=(page.to_subject(subject)) { "version " (version) }
-                    "."
+                    ", as version " samp { (version) } "."
                 }
                 (true, ..) => {
                     strong { "It would be accepted." }
@@ -156,7 +156,7 @@ fn steps(
     // The mode, a limit or a missing approval may refuse the schema before any step.
     let breaks_rule = refusing(validation).next().is_some();
     if !validation.is_valid && !breaks_rule && validation.is_compatible != Some(false) {
-        let message = html! { samp { (cut::line(validation.message.as_deref().unwrap_or_default())) } };
+        let message = html! { samp { (cut::line(&in_own_words(validation.message.as_deref().unwrap_or_default()))) } };
         return vec![step_row("Registration", "failed", message)];
     }
 
@@ -251,5 +251,5 @@ async fn parse_error(
         @if !is_refused { p.lead { samp { (cut::line(&cause)) } } }
         (excerpt)
     };
-    Ok(Explained { markup: causes, offers_fix: false })
+    Ok(Explained { markup: causes, fix: None })
 }

@@ -1,9 +1,10 @@
-//! The list of contexts, and the forms that create, describe and delete one.
+//! The list of contexts, and the form that creates or describes one.
 
 use crate::address::PageName;
-use crate::api::{name_of, none_if_not_found, side_by_side};
+use crate::api::{none_if_not_found, side_by_side};
 use crate::error::PageError;
-use crate::html::controls::{hidden, pager, post, table, text_field};
+use crate::fields::OPENED_FIELD;
+use crate::html::controls::{cursor_pager, hidden, post, table, text_field};
 use crate::html::notice::SuccessNotice;
 use crate::html::{command, cut};
 use crate::page::{Page, PageResult};
@@ -17,16 +18,17 @@ const ROWS: usize = 50;
 
 /// Shows one page of contexts, and the form that creates one. `error` says why a posted form was refused.
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
-    let offset = page.fields.number::<u32>("offset")?.unwrap_or_default() as usize;
-    let names: Vec<String> = page.api.fetch(calls::contexts().with("offset", offset).with("limit", ROWS + 1)).await?;
+    let after = page.fields.given("cursor");
+    let mut names: Vec<String> = page.api.fetch(calls::contexts()).await?;
+    names.sort_unstable();
+    names.retain(|name| after.is_none_or(|after| name.as_str() > after));
+    let next = names.get(ROWS).map(|_| names[ROWS - 1].clone());
     let contexts: Vec<_> = names.iter().take(ROWS).filter_map(|name| ContextName::parse(name)).collect();
     let rows = side_by_side(contexts.iter().map(|context| row(page, context)).collect()).await?;
 
-    let first_page = page.to_here(PageName::Contexts);
-    let next_page = (names.len() > ROWS).then(|| first_page.clone().with("offset", offset + ROWS));
-
     let may_change = |context: &ContextName| page.may_change(Action::ChangeContext, Resource::Context(context));
     let form = html! {
+        (hidden(OPENED_FIELD, &page.fields.text(OPENED_FIELD)))
         div.filters {
             (text_field("Name", "name", page.fields.text("name")))
             div.grow { (text_field("Description", "description", page.fields.text("description"))) }
@@ -34,6 +36,11 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         }
     };
     let create_command = command::curl(page, &calls::create_context(json!({"name": "staging"})));
+    let suggestion = html! {
+        @if ContextName::parse(".staging").is_some_and(|example| may_change(&example)) {
+            (command::suggestion("This creates one:", &create_command))
+        }
+    };
 
     Ok(page.show_with(
         error.as_ref(),
@@ -41,18 +48,12 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         &html! {
             p.muted { "A context has its own subjects, ids and settings." }
             @if !rows.is_empty() { (table("Contexts", ["Context", "Description", "More"], rows)) }
-            (pager((offset > 0).then_some(first_page), next_page))
-            @if offset == 0 && contexts.iter().all(ContextName::is_default) {
-                ({
-                    command::empty(
-                        "There is no context besides the default one.",
-                        &html! { "This creates one:" },
-                        &create_command,
-                    )
-                })
+            (cursor_pager(page, page.to_here(PageName::Contexts), next))
+            @if after.is_none() && contexts.iter().all(ContextName::is_default) {
+                (command::empty(&format!("There is no context{} besides the default one.", page.limit_of_permissions()), &suggestion))
             }
             @if contexts.iter().chain([&page.fields.context()]).any(may_change) {
-                h2 { "Create or describe a context" }
+                h2 #describe { "Create or describe a context" }
                 (post(page, PageName::Contexts, &form))
             }
         },
@@ -60,7 +61,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
 }
 
 /// Returns the table cells of a context: its name, its description and its actions. Only a context without subjects,
-/// even soft-deleted ones, gets a Delete button.
+/// even soft-deleted ones, gets a link to its deletion.
 async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], PageError> {
     let name = context.as_str();
     let scope = Subject::new(context.clone(), "");
@@ -71,16 +72,11 @@ async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], Page
         description = described.unwrap_or_default()["description"].take();
     }
 
-    let mut is_deletable = false;
-    if !context.is_default() && page.may_change(Action::ChangeContext, Resource::Context(context)) {
-        let subjects = calls::subjects().with("subjectPrefix", &scope).flag("deleted", true).with("limit", 1);
-        is_deletable = page.api.fetch::<Vec<String>>(subjects).await?.is_empty();
-    }
-
-    let delete_form = html! {
-        (hidden("name", &name))
-        button.danger name="delete" value="true" aria-label={ "Delete " (name) } { "Delete" }
-    };
+    let description = description.as_str().unwrap_or_default();
+    let may_change = !context.is_default() && page.may_change(Action::ChangeContext, Resource::Context(context));
+    let is_deletable = may_change && super::context_removal::is_empty(page, context).await?;
+    let this_context = page.to(PageName::Contexts).with("name", name);
+    let edit = this_context.clone().with(OPENED_FIELD, name).with("description", description);
     Ok([
         html! {
             a href=(page.to(PageName::Subjects).with("context", context.as_str())) {
@@ -89,30 +85,30 @@ async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], Page
                 }
             }
         },
-        html! { bdi { (cut::line(description.as_str().unwrap_or_default())) } },
+        html! { bdi { (cut::line(description)) } },
         html! {
             div.actions {
                 @if page.may(Action::ReadConfig, Resource::of_scope(&scope)) {
                     a href=(page.to(PageName::Settings).with("scope", &scope)) { "Settings" }
                 }
-                @if is_deletable { (post(page, PageName::Contexts, &delete_form)) }
+                @if may_change { a href={ (edit) "#describe" } aria-label={ "Describe " (name) } { "Describe" } }
+                @if is_deletable { a.danger href=(this_context.flag("delete", true)) aria-label={ "Delete " (name) } { "Delete" } }
             }
         },
     ])
 }
 
+/// Creates or describes a context. An empty description erases the stored one only if the form has shown that.
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
-    let name = page.fields.text("name");
-    let deletes = page.fields.flag("delete");
-    let changed = if deletes {
-        page.api.change(calls::delete_context(name_of(&name))).await
-    } else {
-        let body = json!({ "name": name.trim(), "description": page.fields.given("description") });
-        page.api.change(calls::create_context(body)).await
-    };
-    match changed {
-        Ok(()) => Ok(if deletes { SuccessNotice::DeletedPermanently } else { SuccessNotice::Saved }
-            .at(page.to(PageName::Contexts))),
+    let name = page.fields.text("name").trim();
+    let description = page.fields.given("description");
+    let mut body = json!({ "name": name });
+    if description.is_some() || page.fields.text(OPENED_FIELD) == name {
+        body["description"] = description.into();
+    }
+
+    match page.api.change(calls::create_context(body)).await {
+        Ok(()) => Ok(SuccessNotice::Saved.at(page.to(PageName::Contexts))),
         Err(error) => show(page, Some(error.for_form()?)).await,
     }
 }

@@ -13,6 +13,7 @@ use base64::engine::general_purpose::STANDARD_NO_PAD;
 use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_codecs::{AvroJson, Frame, JsonOptions, SchemaKey, hex};
+use registrar_explain::missing::IdOrigin;
 use registrar_model::ContextName;
 use std::fmt::Display;
 
@@ -28,8 +29,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
     let has_header_or_id = fields.given("header").is_some() || fields.given("id").is_some();
     let (error, result) = if fields.text("message").trim().is_empty() && !has_header_or_id {
-        let instruction = html! { "Paste the key or value of a record. This prints one from a topic:" };
-        (None, command::empty("There is no message yet.", &instruction, &code::plain("Command", CONSUME)))
+        let lead = "Paste the key or value of a record. This prints one from a topic:";
+        (None, command::empty("There is no message yet.", &command::suggestion(lead, &code::plain("Command", CONSUME))))
     } else {
         match decode_message(page).await {
             Ok(result) => (None, result),
@@ -99,21 +100,32 @@ async fn decode_message(page: &Page<'_>) -> Result<Markup, PageError> {
     let guess = if header.is_none() && fields.given("id").is_none() { registrar_codecs::guess(&message) } else { None };
     let guess = guess.as_deref();
 
+    let mut is_named_by_guid = false;
     let (context, id, frame) = if let Some(id) = fields.number("id")? {
         (fields.context(), id, Frame::bare(&message, None))
     } else {
         let (key, frame) =
             Frame::read(&message, header.as_deref()).map_err(|error| with_guess(PageError::unfit(error), guess))?;
+        is_named_by_guid = matches!(key, SchemaKey::Guid(_));
         let (context, id) = find_context_and_id(page, key).await?;
         (context, id, frame)
     };
 
     let content = fetch_schema(page, &context, id, guess).await?;
+    let origin = IdOrigin::read(&page.api, &context, id).await?;
+    // A guid means the same schema in every context.
+    let ambiguity = origin.ambiguity().filter(|_| !is_named_by_guid);
+    let with_origin = |error: PageError| {
+        let sentences =
+            [Some(origin.sentence()), ambiguity.clone()].into_iter().flatten().collect::<Vec<_>>().join(" ");
+        PageError { message: format!("{}. {sentences}", error.message), ..error }
+    };
+
     let codec = page.api.codec(&context, &content).await?;
     let mut json = Vec::new();
     let decoded = codec
         .decode_text(frame, None, json_options(fields), &mut json)
-        .map_err(|error| decoding_error(error, &message))?;
+        .map_err(|error| with_origin(decoding_error(error, &message)))?;
 
     let share_address =
         FIELDS.iter().fold(page.to(PageName::Decode), |address, name| address.with(name, fields.text(name)));
@@ -127,8 +139,9 @@ async fn decode_message(page: &Page<'_>) -> Result<Markup, PageError> {
                 " as "
                 code { (name) }
             }
-            "."
+            ". " samp { (origin.sentence()) }
         }
+        @if let Some(ambiguity) = &ambiguity { p.notice.warn { samp { (ambiguity) } } }
         @if decoded.unknown_fields > 0 {
             p.notice { "Fields that the schema does not have are left out: " (decoded.unknown_fields) "." }
         }

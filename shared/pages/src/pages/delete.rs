@@ -43,6 +43,10 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     )
     .await?;
 
+    if !referrers.is_empty() {
+        return Ok(page.show_with(error.as_ref(), title, &blocked(page, subject, version, &referrers)));
+    }
+
     let form = html! {
         (hidden("subject", subject))
         @if let Some(version) = version { (hidden("version", &version)) }
@@ -81,10 +85,20 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             }
             (encryption)
             (recent_use)
-            (crate::html::verdicts::messages(page, &referrers))
             (post(page, PageName::Delete, &form))
         }
     }))
+}
+
+/// Renders why a subject or version cannot be deleted. `referrers` are the sentences that name its importers.
+fn blocked(page: &Page<'_>, subject: &Subject, version: Option<u32>, referrers: &[String]) -> Markup {
+    html! {
+        div.card.narrow {
+            p.lead { (links::subject(page, subject)) " cannot be deleted while other schemas refer to it. Delete those first." }
+            (crate::html::verdicts::messages(page, referrers))
+            p { a href=(page.to_subject(subject).with_some("version", version).with("view", "references")) { "See all referrers" } }
+        }
+    }
 }
 
 /// Renders a warning if encrypted fields would be written as plain text once `version` is deleted or disabled. With
@@ -107,7 +121,7 @@ pub(super) async fn encryption_warning(
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     match delete(page).await {
-        Err(error) => show(page, Some(error.for_form()?)).await,
+        Err(error) => show(page, Some(error.for_form()?.summarized())).await,
         deleted => deleted,
     }
 }
@@ -126,7 +140,7 @@ fn in_doubt(error: PageError) -> PageError {
 async fn delete(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let version = page.fields.number::<u32>("version")?;
-    if page.fields.text("confirmation") != subject.to_string() {
+    if page.fields.text("confirmation").trim() != subject.to_string().trim() {
         return Err(PageError::invalid("Nothing was deleted: what you have typed is not the name of the subject."));
     }
     let is_permanent = page.fields.flag("permanent");

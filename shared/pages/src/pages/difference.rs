@@ -81,16 +81,18 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 
 /// Renders the advice for a version that has no earlier one to be compared with.
 async fn no_earlier_version(page: &Page<'_>, subject: &Subject, version: u32) -> Result<Markup, PageError> {
-    let next = html! {
-        "A comparison needs two versions. "
-        a href=(page.to(PageName::Check).with("subject", subject).with("from", version)) { "Check a change" }
-        ", or register its TEXT:"
-    };
     // A made-up schema would be refused, or become a version of a real subject.
     let language = page.api.version(subject, version).await?.content.schema_type.name();
     let body = json!({ "schemaType": language, "schema": "TEXT" });
     let register = command::curl(page, &calls::register(name_of(subject), body));
-    Ok(command::empty("There is no earlier version.", &next, &register))
+    let next = html! {
+        p {
+            "A comparison needs two versions. "
+            a href=(page.to(PageName::Check).with("subject", subject).with("from", version)) { "Check a change" } "."
+        }
+        @if page.may_register(subject) { (command::suggestion("This registers its TEXT:", &register)) }
+    };
+    Ok(command::empty("There is no earlier version.", &next))
 }
 
 /// Reads the configuration that is in force for a subject, including inherited values. Returns `None` if the visitor

@@ -6,7 +6,7 @@ use super::{difference, explained, register};
 use crate::address::{Address, PageName};
 use crate::api::answers::{Content, Draft};
 use crate::api::{ListPage, name_of, none_if_denied, none_if_not_found};
-use crate::error::PageError;
+use crate::error::{PageError, in_own_words};
 use crate::html::controls::{cursor_pager, hidden, post};
 use crate::html::cut::TruncatedList;
 use crate::html::notice::{SuccessNotice, section_or_notice};
@@ -16,6 +16,7 @@ use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::{Transport, calls};
+use registrar_explain::cause_first;
 use registrar_model::Subject;
 use serde_json::json;
 
@@ -90,10 +91,14 @@ pub(crate) async fn show_all(page: &Page<'_>) -> PageResult {
 
 fn nothing_pending(page: &Page<'_>) -> Markup {
     let subject = Subject::new(page.fields.context(), "greetings-value");
-    let call = calls::drafts::create(subject, json!({"schema": "\"string\""}));
-    let next =
-        html! { "A draft is a schema that a second person reviews before it becomes a version. To propose one, run:" };
-    command::empty("No draft waits for approval.", &next, &command::curl(page, &call))
+    let call = calls::drafts::create(&subject, json!({"schema": "\"string\""}));
+    let next = html! {
+        p { "A draft is a schema that a second person reviews before it becomes a version." }
+        @if page.may_change(Action::ChangeDrafts, Resource::Subject(&subject)) {
+            (command::suggestion("This proposes one:", &command::curl(page, &call)))
+        }
+    };
+    command::empty(&format!("No draft{} waits for approval.", page.limit_of_permissions()), &next)
 }
 
 /// Renders a draft's verdict and changed fields for the reviewer's list. The button Approve is only
@@ -103,7 +108,7 @@ async fn preview(page: &Page<'_>, listed: &Draft) -> Result<Markup, PageError> {
     let number = listed.draft.try_into().map_err(PageError::unfit)?;
     let draft: Draft = page.api.fetch(calls::drafts::get(name_of(subject), number)).await?;
     let content = content_of(&draft)?;
-    let judged_verdict = async { Ok(verdict(page, &judge(page, subject, content).await?).await) };
+    let judged_verdict = async { Ok(verdict(&judge(page, subject, content).await?)) };
     Ok(html! {
         (section_or_notice(judged_verdict.await)?)
         (section_or_notice(changed_fields(page, subject, content).await)?)
@@ -133,7 +138,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
 
     let is_allowed = |action| page.may_change(action, Resource::Subject(&subject));
     let is_author = draft.created_by.is_some() && draft.created_by.as_deref() == page.principal();
-    let may_approve = is_allowed(Action::ApproveDraft)
+    let mut may_approve = is_allowed(Action::ApproveDraft)
         && is_allowed(Action::RegisterSchema)
         && (!is_author || page.ui_request.settings().self_approval);
 
@@ -143,9 +148,13 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         let findings = explained::findings(page, &mut judged, &mut Vec::new()).await?.markup;
         let changes = section_or_notice(explained::changes_since_latest(page, &judged).await)?;
         confirmation = judged.confirmation(page);
-        Ok(html! { (verdict(page, &judged).await) (findings) (changes) })
+        may_approve &= judged.validation.is_valid || !confirmation.0.is_empty();
+        Ok(html! { (verdict(&judged)) (findings) (changes) })
     };
-    let review = section_or_notice(review.await)?;
+    let review = review.await;
+    may_approve &= review.is_ok();
+    let review = section_or_notice(review)?;
+
     let buttons = html! {
         (hidden("subject", &subject))
         (hidden("draft", &number))
@@ -179,14 +188,8 @@ async fn judge<'a>(page: &Page<'_>, subject: &Subject, content: &'a Content) -> 
 }
 
 /// Renders the notice that says what the approval of a draft would do.
-async fn verdict(page: &Page<'_>, judged: &Judged<'_>) -> Markup {
-    let Judged { subject, content, validation: result, loss, .. } = judged;
-
-    // The registry treats a reference that the visitor may not read as missing.
-    if !result.is_valid && has_unreadable_reference(page, subject, content).await {
-        return html! { p.notice.warn { "This draft cannot be judged, because you may not read all its references." } };
-    }
-
+fn verdict(judged: &Judged<'_>) -> Markup {
+    let Judged { validation: result, loss, .. } = judged;
     let harm = judged.harm();
     html! {
         @if result.is_valid && harm == Harm::Refused {
@@ -201,22 +204,17 @@ async fn verdict(page: &Page<'_>, judged: &Judged<'_>) -> Markup {
         } @else {
             p.notice.bad {
                 "The registry would refuse this draft: "
-                samp { (cut::line(&result.errors.join("; "))) }
+                samp { (cut::line(&in_own_words(&cause_first(result.errors.join("; ")).message))) }
             }
         }
     }
 }
 
-async fn has_unreadable_reference(page: &Page<'_>, subject: &Subject, content: &Content) -> bool {
-    let referenced_texts = page.api.texts(subject.context(), content).await;
-    referenced_texts.is_err_and(|error| error.status == http::StatusCode::FORBIDDEN)
-}
-
 async fn approve(page: &Page<'_>, subject: &Subject, number: u32) -> PageResult {
     let draft: Draft = page.api.fetch(calls::drafts::get(name_of(subject), number)).await?;
-    let cleared = judge(page, subject, content_of(&draft)?).await?.cleared(page)?;
-    let call = cleared.draft_approval(&name_of(subject), number);
-    register::make_version(page, page.api, subject, call, SuccessNotice::Registered).await
+    let judged = judge(page, subject, content_of(&draft)?).await?;
+    let call = judged.cleared(page)?.draft_approval(&name_of(subject), number);
+    register::make_version(page, page.api, subject, call, judged.notice(SuccessNotice::Registered)).await
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {

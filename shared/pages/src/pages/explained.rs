@@ -36,11 +36,11 @@ const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
 const MAX_LOSSES: usize = 300;
 
-/// The explanation of a new schema, and whether it has the button that applies a suggested fix.
+/// The explanation of a new schema, with the text of the suggested fix if it has a button that applies one.
 #[derive(Default)]
 pub(super) struct Explained {
     pub(super) markup: Markup,
-    pub(super) offers_fix: bool,
+    pub(super) fix: Option<String>,
 }
 
 /// Renders what `judged` has found, or why nothing could be compared.
@@ -51,10 +51,9 @@ pub(super) async fn findings(
 ) -> Result<Explained, PageError> {
     match &mut judged.assessed {
         None => Ok(Explained::default()),
-        Some(Err(error)) => Ok(Explained {
-            markup: section(page, "Not judged", std::slice::from_ref(&error.message)),
-            offers_fix: false,
-        }),
+        Some(Err(error)) => {
+            Ok(Explained { markup: section(page, "Not judged", std::slice::from_ref(&error.message)), fix: None })
+        }
         Some(Ok((schema, assessment))) => {
             let new = Candidate {
                 subject: &judged.subject,
@@ -105,7 +104,7 @@ pub(super) async fn changes(
             (code::plain("What else you can do", &alternatives.join("\n")))
         }
     };
-    Ok(Explained { markup, offers_fix: fix_button.is_some() })
+    Ok(Explained { markup, fix: fix_button.and(advice.fix()).map(|fix| fix.schema.clone()) })
 }
 
 /// Renders a notice if the listed incompatibilities may not be all problems. The page stops at the first incompatible

@@ -44,6 +44,25 @@ async fn row(page: &Page<'_>, name: &str, counts: &PatternCounts) -> Result<Opti
     Ok(exporter.zip(status).map(|(exporter, status)| cells(page, &exporter, &status, counts)))
 }
 
+fn can_run(page: &Page<'_>) -> bool {
+    !page.ui_request.settings().exporter_destinations.is_empty()
+}
+
+/// Returns the word for an exporter's state. The API says RUNNING also of one that delivers nothing.
+fn state_of<'s>(page: &Page<'_>, status: &'s ExporterStatus<'_>) -> &'s str {
+    if status.state == "PAUSED" {
+        &status.state
+    } else if !can_run(page) {
+        "NOT RUNNING"
+    } else if status.trace.as_ref().is_some_and(|trace| !trace.is_empty()) {
+        "FAILING"
+    } else if status.state == "RUNNING" && status.lag != Some(0) {
+        "CATCHING UP"
+    } else {
+        &status.state
+    }
+}
+
 /// Returns the table cells of an exporter: its name, what it copies, its state, its lag, and when it was last active.
 fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, counts: &PatternCounts) -> [Markup; 5] {
     let is_paused = status.state == "PAUSED";
@@ -66,10 +85,11 @@ fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, 
             p.muted { (cut::line(&match_counts)) }
         },
         html! {
-            (badge(&status.state))
+            (badge(state_of(page, status)))
+            @if !can_run(page) { p { "This server may copy to no destination. See REGISTRAR_EXPORTER_DESTINATIONS." } }
             @if let Some(trace) = &status.trace { p { samp { (cut::line(trace)) } } }
             @if let Some(warning) = &status.warning { p { "Warning: " (warning) "." } }
-            @if page.may_change(Action::ManageExporters, Resource::Registry) {
+            @if page.may_change(Action::ManageExporters, Resource::Registry) && (can_run(page) || !is_paused) {
                 (post(page, PageName::Exporters, &pause_form))
             }
         },
@@ -88,8 +108,11 @@ fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, 
 /// Handles the posted form that pauses or resumes an exporter.
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let name = page.fields.text("name");
-    page.api
-        .call(if page.fields.flag("resume") { calls::resume_exporter(name) } else { calls::pause_exporter(name) })
-        .await?;
-    Ok(SuccessNotice::Saved.at(page.to(PageName::Exporters)))
+    let (call, notice) = if page.fields.flag("resume") {
+        (calls::resume_exporter(name), SuccessNotice::Resuming)
+    } else {
+        (calls::pause_exporter(name), SuccessNotice::Saved)
+    };
+    page.api.call(call).await?;
+    Ok(notice.at(page.to(PageName::Exporters)))
 }

@@ -5,6 +5,7 @@ use super::assessment::{Assessment, Candidate, unjudged};
 use crate::api::answers::{Content, Summary, Validation};
 use crate::api::{name_of, none_if_not_found};
 use crate::error::PageError;
+use crate::html::notice::SuccessNotice;
 use crate::page::Page;
 use http::StatusCode;
 use maud::{Markup, html};
@@ -79,6 +80,16 @@ impl<'a> Judged<'a> {
         let api = page.api.through_alias();
         let mut trial = calls::rules::validate(name_of(asked), body).flag("normalize", normalize);
         let (validation, loss) = api.fetch_with_loss(trial.clone()).await?;
+        if validation.error_code == Some(ErrorCode::InvalidSchema.number()) {
+            // The registry treats a reference that the visitor may not read as missing.
+            let imports = page.api.texts(asked.context(), content).await;
+            if let Err(error) = imports
+                && error.is_denial()
+            {
+                return Err(error);
+            }
+        }
+
         let mut are_rules_forceable = false;
         if refusing(&validation).next().is_some() {
             trial.body.get_or_insert_default()["pending"] =
@@ -119,6 +130,11 @@ impl<'a> Judged<'a> {
     /// Returns whether the registry cannot parse the schema.
     pub(super) fn is_invalid(&self) -> bool {
         self.validation.error_code == Some(ErrorCode::InvalidSchema.number())
+    }
+
+    /// Returns the notice for a registration that has succeeded, which is `usual` if it has added a version.
+    pub(super) fn notice(&self, usual: SuccessNotice) -> SuccessNotice {
+        if self.validation.is_new == Some(false) { SuccessNotice::RegisteredAlready } else { usual }
     }
 
     fn is_incompatible(&self) -> bool {

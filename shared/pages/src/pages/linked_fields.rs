@@ -5,7 +5,7 @@ use crate::api::{name_of, none_if_denied};
 use crate::error::PageError;
 use crate::html::controls::count_of;
 use crate::html::encryption::EncryptionMarks;
-use crate::html::tree::{self, OutsideUses, ShownSchema, TypeUse, Uses};
+use crate::html::tree::{self, Anchors, OutsideUses, ShownSchema, TypeUse, Uses};
 use crate::outline;
 use crate::page::Page;
 use crate::type_names::{Imported, TypeNames, full_names, labels};
@@ -195,6 +195,7 @@ impl UseSearch<'_> {
     ) -> Result<(), PageError> {
         let rows = field_tree(outline, &[]).map_err(PageError::unfit)?;
         let types = TypeNames::of(outline, &rows, shown_types);
+        let anchors = Anchors::of(&rows, &types);
 
         for (row_index, (row, label)) in rows.iter().zip(labels(&rows)).enumerate() {
             let owner = row.path.as_deref().and_then(|path| path.rsplit_once('.'));
@@ -206,7 +207,7 @@ impl UseSearch<'_> {
                 let version = Some((referrer.subject.clone(), referrer.versions.last()));
                 self.uses.entry(definition.key).or_default().push(TypeUse {
                     version,
-                    row: row_index,
+                    anchor: anchors.own(row_index).to_owned(),
                     label: label.to_owned(),
                 });
             }

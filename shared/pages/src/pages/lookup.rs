@@ -2,10 +2,10 @@
 
 use crate::address::PageName;
 use crate::api::answers::{Content, ContextId, NamedVersion};
-use crate::api::{ListPage, name_of, none_if_not_found};
+use crate::api::{ListPage, name_of, none_if_not_found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, long_table, table, text_field};
-use crate::html::notice::section_or_notice;
+use crate::html::notice::{badge, section_or_notice};
 use crate::html::{code, command, links};
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
@@ -46,9 +46,9 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 /// Renders the advice for a query that is empty or finds no schema.
 async fn nothing_found(page: &Page<'_>, query: &str) -> Result<Markup, PageError> {
     let message = if query.is_empty() {
-        "Every record names its schema by an id or a guid."
+        "Every record names its schema by an id or a guid.".to_owned()
     } else {
-        "No schema has this id or guid here."
+        format!("No schema{} has this id or guid here.", page.limit_of_permissions())
     };
     let hint = match query.parse() {
         Ok(id) => Some(registrar_explain::missing::unknown_id(&page.api, &page.fields.context(), id).await?),
@@ -63,7 +63,7 @@ async fn nothing_found(page: &Page<'_>, query: &str) -> Result<Markup, PageError
 
     let list =
         calls::schemas().with("subjectPrefix", name_of(&Subject::new(page.fields.context(), ""))).with("limit", 10);
-    Ok(command::empty(message, &advice, &command::curl(page, &list)))
+    Ok(command::empty(&message, &html! { p { (advice) } (command::curl(page, &list)) }))
 }
 
 /// Adds the query parameter with which a request by schema id looks the id up in this context.
@@ -77,16 +77,24 @@ async fn by_id(page: &Page<'_>, id: u32) -> Result<Markup, PageError> {
     let list = in_context(calls::versions_of_id(id), &context).flag("deleted", true).with("limit", USERS);
     let ListPage { items, next } =
         page.api.list::<NamedVersion>(list.with_each("cursor", page.fields.given("cursor"))).await?;
-    let row =
-        |user: &NamedVersion| [links::subject(page, &user.subject), links::version(page, &user.subject, user.version)];
+    let rows = side_by_side(items.iter().map(|user| user_row(page, user)).collect()).await?;
     Ok(html! {
         h2 { "Versions with " (links::id(page, &context, id)) }
         @if items.is_empty() {
             p { "No subject that you may read uses it." }
-        } @else { (table("Versions with this id", ["Subject", "Highest version"], items.iter().map(row))) }
+        } @else { (table("Versions with this id", ["Subject", "Highest version"], rows)) }
         (cursor_pager(page, page.to_here(PageName::Lookup).with("q", id), next))
         (text(page, &content).await)
     })
+}
+
+/// Returns the cells of a version that has the id, with its state unless that is the usual one.
+async fn user_row(page: &Page<'_>, user: &NamedVersion) -> Result<[Markup; 2], PageError> {
+    let summary = none_if_not_found(page.api.summary(&user.subject).await)?;
+    let state = summary.map_or("deleted", |summary| summary.state_of(user.version));
+    let version =
+        html! { (links::version(page, &user.subject, user.version)) @if state != "enabled" { " " (badge(state)) } };
+    Ok([links::subject(page, &user.subject), version])
 }
 
 async fn by_guid(page: &Page<'_>, guid: Guid) -> Result<Markup, PageError> {

@@ -1,19 +1,16 @@
-//! The form on the settings page that sets the mode, such as READONLY, of a subject or context.
+//! The part of the settings form that sets the mode, such as READONLY, of a subject or context.
 
-use super::shown_setting::{self, ShownSetting};
-use super::{in_force, settings};
-use crate::address::PageName;
+use super::in_force;
+use super::shown_setting::ShownSetting;
 use crate::api::none_if_denied;
 use crate::error::PageError;
-use crate::html::controls::{explained_select, hidden, post};
-use crate::page::{Page, PageResult};
+use crate::html::controls::explained_select;
+use crate::page::Page;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
-use registrar_client::calls;
 use registrar_client::calls::Setting;
 pub(crate) use registrar_client::view::mode_in;
 use registrar_model::{Mode, Subject};
-use serde_json::json;
 
 /// Whether the mode in force for a scope is read-only. It is false if the visitor may not read the mode.
 pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<bool, PageError> {
@@ -21,26 +18,23 @@ pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<boo
     Ok(mode.as_ref().and_then(mode_in).is_some_and(Mode::is_read_only))
 }
 
-/// Renders the form that sets the mode of a subject or context. It renders nothing if the server does not allow changes
+/// Renders the menu that sets the mode of a subject or context. It renders nothing if the server does not allow changes
 /// of the mode, or if the visitor may not change it.
-pub(crate) async fn form(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
+pub(crate) async fn controls(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
     if !page.ui_request.settings().mode_mutability || !page.may_change(Action::UpdateMode, Resource::of_scope(scope)) {
         return Ok(Markup::default());
     }
     let shown = ShownSetting::read(page, Setting::Mode, scope).await?;
-    let stored = shown.stored.as_ref().and_then(mode_in);
+    let stored = shown.stored.as_ref().and_then(mode_in).map_or("", Mode::name);
+    // A refused form keeps the visitor's choice.
+    let chosen = if page.fields.has("shownMode") && shown.is_posted(page) { page.fields.text("mode") } else { stored };
     let offered: Vec<_> =
         Mode::ALL.iter().filter(|mode| **mode != Mode::Forward || scope.context().is_global()).collect();
     let choices: Vec<_> = offered.iter().map(|mode| (mode.name(), explanation(**mode))).collect();
-    let form = html! {
-        (hidden("scope", scope))
-        (shown.field())
-        (explained_select("Mode", "mode", stored.map_or("", Mode::name), &choices))
-        div.actions { button { "Save the mode" } }
-    };
     Ok(html! {
         h2 { "Mode of this scope" }
-        (post(page, PageName::Mode, &form))
+        (shown.field())
+        (explained_select("Mode", "mode", chosen, &choices))
     })
 }
 
@@ -62,15 +56,5 @@ fn explanation(mode: Mode) -> &'static str {
         Mode::Forward => {
             "New schemas without an id are refused, as in IMPORT, because the whole registry follows another one."
         }
-    }
-}
-
-pub(crate) async fn change(page: &Page<'_>) -> PageResult {
-    let scope = settings::scope(page);
-    // Without `force`, IMPORT would delete soft-deleted versions permanently, and nobody would have confirmed that.
-    let call = calls::set(Setting::Mode, &scope, json!({ "mode": page.fields.given("mode") })).flag("force", true);
-    match shown_setting::save(page, call).await {
-        Ok(()) => Ok(settings::saved(page, &scope)),
-        Err(error) => settings::show(page, Some(error.for_form()?)).await,
     }
 }

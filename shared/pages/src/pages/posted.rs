@@ -1,12 +1,13 @@
 //! Reads and renders the form in which a user enters a schema to check or register.
 
 use super::imports;
+use super::inherited::Inherited;
 use crate::address::{Address, PageName};
 use crate::api::answers::{Content, references};
 use crate::byte_budget;
 use crate::error::PageError;
 use crate::html::code::pretty;
-use crate::html::controls::{check_box, hidden, hidden_context, long_text_area, select, text_field};
+use crate::html::controls::{check_box, hidden, hidden_context, long_text_area, select, subject_field};
 use crate::html::{editor, links};
 use crate::page::Page;
 use maud::{Markup, html};
@@ -142,24 +143,38 @@ impl SchemaForm {
     }
 
     /// Renders the button "Apply the fix", which posts this form for a check, so that the visitor can register it next.
-    /// Returns `None` if the form does not fit on the page.
+    /// Beside the editor, it posts the editor's text instead. Returns `None` if the form does not fit on the page.
     pub(crate) fn fix_button(&self, page: &Page<'_>) -> Option<Markup> {
         let bytes: usize = self.members.iter().chain([&self.schema]).map(|text| byte_budget::of_text(text)).sum();
         // The visible form needs as much again.
-        if bytes > page.room.left() / 3 || !page.room.take(bytes) {
+        if bytes > page.room.left() / 3 {
             return None;
         }
-        Some(html! {
-            form.actions method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" {
-                (hidden("token", &page.token))
-                (hidden_context(page))
-                (hidden("subject", &page.fields.text("subject")))
-                (hidden("language", &self.schema_type.name()))
-                (hidden("schema", &self.schema))
-                @for ((name, _), text) in JSON_MEMBERS.iter().zip(&self.members) { (hidden(name, text)) }
-                (hidden("normalize", &self.normalizes))
-                button { "Apply the fix" }
-                p.muted { "This checks the edited schema, and stores nothing." }
+
+        let note = html! { p.muted { "This checks the edited schema, and stores nothing." } };
+        if matches!(page.name, PageName::Check | PageName::Register) {
+            return Some(html! {
+                div.actions {
+                    // Enter presses the first button of a form, and must only check.
+                    button hidden form="editing" {}
+                    button form="editing" name="fix" value="true" { "Apply the fix" }
+                    (note)
+                }
+            });
+        }
+        page.room.take(bytes).then(|| {
+            html! {
+                form.actions method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" {
+                    (hidden("token", &page.token))
+                    (hidden_context(page))
+                    (hidden("subject", &page.fields.text("subject")))
+                    (hidden("language", &self.schema_type.name()))
+                    (hidden("schema", &self.schema))
+                    @for ((name, _), text) in JSON_MEMBERS.iter().zip(&self.members) { (hidden(name, text)) }
+                    (hidden("normalize", &self.normalizes))
+                    button { "Apply the fix" }
+                    (note)
+                }
             }
         })
     }
@@ -245,14 +260,14 @@ impl SchemaForm {
 
     /// Renders the form in which a schema is entered. The first of the `buttons` must be Check, because the Enter key
     /// presses it, and must not register anything.
-    pub(crate) fn form(&self, page: &Page<'_>, imports: &Markup, buttons: &Markup) -> Markup {
+    pub(crate) fn form(&self, page: &Page<'_>, imports: &Markup, inherited: &Inherited, buttons: &Markup) -> Markup {
         let has_details = self.normalizes || self.members.iter().any(|text| !text.is_empty());
         html! {
-            form.editing method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" data-drop {
+            form #editing.editing method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" data-drop {
                 (hidden("token", &page.token))
                 (hidden_context(page))
                 div.filters {
-                    div.grow { (text_field("Subject", "subject", page.fields.text("subject"))) }
+                    div.grow { (subject_field(page)) }
                     (self.type_menu())
                 }
                 @if !self.is_type_chosen && !self.schema.trim().is_empty() {
@@ -263,6 +278,7 @@ impl SchemaForm {
                     p.notice { "This file has comments, which the registry does not store. Keep the file itself in Git." }
                 }
                 (editor::of(page, &self.schema))
+                (inherited.dropped)
                 div.actions { (buttons) }
                 div.field {
                     label for="file" { "Or choose or drop a file" }
@@ -279,6 +295,7 @@ impl SchemaForm {
                     @for ((name, label), text) in JSON_MEMBERS.iter().zip(&self.members) {
                         (long_text_area(page, label, name, text, 4))
                     }
+                    (inherited.current)
                     (check_box("Normalize", "normalize", self.normalizes))
                 }
             }

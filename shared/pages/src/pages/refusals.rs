@@ -3,6 +3,7 @@
 
 use super::assessment::{Assessment, Candidate};
 use super::explained;
+use super::gate::trial_body;
 use crate::address::{Address, PageName};
 use crate::api::answers::Content;
 use crate::api::{name_of, none_if_denied};
@@ -14,11 +15,12 @@ use crate::html::{code, links, verdicts};
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
-use registrar_api::{Refusals, RefusedRequest};
-use registrar_client::calls;
+use registrar_api::{ErrorCode, Refusals, RefusedRequest};
+use registrar_client::{Transport, calls};
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, for_caller};
 use registrar_model::Subject;
+use serde_json::json;
 use std::time::{Duration, UNIX_EPOCH};
 
 /// For how long a subject's page shows a notice about its newest refused registration or lookup. The time of a stored
@@ -77,7 +79,9 @@ pub(super) async fn list(
     let details = if let Some(chosen) = chosen {
         details(page, subject, chosen).await?
     } else {
-        html! { p { "No refusal is known." } }
+        html! {
+            p { "No refusal is known." @if !stored { " Refusals are kept only in memory, so those before the server's last start are lost." } }
+        }
     };
     let row = |one: &RefusedRequest| {
         [
@@ -132,7 +136,31 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
     Ok(html! {
         (heading)
         @if refused.had_metadata { p.notice { "The request also had metadata or rules. They are not kept, so a fix lacks them." } }
+        @if would_pass_now(page, subject, refused, &content).await? {
+            p.notice.good { "The registry would accept this schema now. The subject or its settings have changed since." }
+        }
         (section_or_notice(causes.await)?)
         h2 { "Text" } (code::schema(page, &content))
     })
+}
+
+/// Whether a registration that was refused for its schema would succeed if it were sent again.
+async fn would_pass_now(
+    page: &Page<'_>,
+    subject: &Subject,
+    refused: &RefusedRequest,
+    content: &Content,
+) -> Result<bool, PageError> {
+    let was_about_schema = matches!(
+        ErrorCode::from_number(refused.error_code),
+        Some(ErrorCode::Incompatible | ErrorCode::LegacyIncompatible | ErrorCode::ContentRuleBroken)
+    );
+    if !was_about_schema || refused.had_metadata {
+        return Ok(false);
+    }
+
+    let mut body = trial_body(content);
+    body["pending"] = json!({"permittedWriter": true});
+    let trial = calls::rules::validate(name_of(subject), body).flag("normalize", refused.normalize);
+    Ok(none_if_denied(page.api.through_alias().call(trial).await)?.is_some_and(|validation| validation.is_valid))
 }

@@ -4,14 +4,17 @@ use super::gate::{Judged, trial_body};
 use super::posted::SchemaForm;
 use super::{check, check_report};
 use crate::address::PageName;
-use crate::api::answers::Draft;
+use crate::api::answers::{Content, Draft};
 use crate::api::{Api, name_of};
+use crate::error::PageError;
 use crate::html::notice::SuccessNotice;
 use crate::page::{Page, PageResult};
 use http::StatusCode;
 use registrar_api::RegisterSchemaResponse;
 use registrar_client::Call;
+use registrar_formats::Strictness;
 use registrar_model::Subject;
+use serde_json::Value;
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let posted = SchemaForm::read(page).await?;
@@ -31,10 +34,13 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
 
 async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
     let subject = page.fields.subject()?;
-    let (body, content, normalize) = (posted.body(page)?, posted.content(page)?, posted.normalizes(page).await?);
+    let (mut body, content, normalize) = (posted.body(page)?, posted.content(page)?, posted.normalizes(page).await?);
     let judged = Judged::of(page, &subject, &content, trial_body(&content), normalize).await?;
     let cleared = judged.cleared(page)?;
     if page.fields.flag("draft") {
+        if normalize {
+            normalize_draft(page, &subject, &content, &mut body).await?;
+        }
         let call = cleared.proposal(&name_of(&subject), body);
         let draft: Draft = page.api.through_alias().fetch(call).await?;
         return Ok(SuccessNotice::Proposed
@@ -47,7 +53,23 @@ async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
         cleared.registration(&name_of(&subject), body).flag("normalize", normalize).with_each("ifLatest", compared);
     let notice =
         if posted.has_comments() { SuccessNotice::RegisteredWithoutComments } else { SuccessNotice::Registered };
-    make_version(page, page.api.through_alias(), &subject, call, notice).await
+    make_version(page, page.api.through_alias(), &subject, call, judged.notice(notice)).await
+}
+
+/// Puts the normalized schema into the `body` of a draft, which has no option for that. So its approver reads what will
+/// be stored.
+async fn normalize_draft(
+    page: &Page<'_>,
+    subject: &Subject,
+    content: &Content,
+    body: &mut Value,
+) -> Result<(), PageError> {
+    let schema = page.api.parsed(subject.context(), content, Strictness::Existing).await?;
+    body["schema"] = schema.normalized().map_err(PageError::unfit)?.text().into();
+    if let Some(references) = body.get_mut("references").and_then(Value::as_array_mut) {
+        references.sort_by_cached_key(|reference| reference["name"].as_str().map(str::to_owned));
+    }
+    Ok(())
 }
 
 /// Sends a registration or the approval of a draft, and redirects to the resulting version. If the registry warns that

@@ -145,12 +145,9 @@ fn unrelated(page: &Page<'_>, stored: &StoredVersion) -> Markup {
         "references": [{ "name": "NAME", "subject": stored.subject.name(), "version": stored.version }],
     });
     let referrer = Subject::new(stored.subject.context().clone(), "referrer-value");
+    let lead = "To use it in another schema, put in that schema's TEXT, and the NAME by which it uses this one:";
     let next = html! {
-        "To use it in another schema, put in that schema's TEXT, and the NAME by which it uses this one:"
+        @if page.may_register(&referrer) { (command::suggestion(lead, &command::curl(page, &calls::register(&referrer, body)))) }
     };
-    command::empty(
-        "This version has no references and no referrers.",
-        &next,
-        &command::curl(page, &calls::register(referrer, body)),
-    )
+    command::empty(&format!("This version has no references and no referrers{}.", page.limit_of_permissions()), &next)
 }

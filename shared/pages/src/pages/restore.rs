@@ -38,7 +38,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         return Ok(page.show_with(
             error.as_ref(),
             &title,
-            &command::empty("There is nothing to undelete.", &next, &list),
+            &command::empty("There is nothing to undelete.", &html! { p { (next) } (list) }),
         ));
     }
 

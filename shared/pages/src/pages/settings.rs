@@ -2,37 +2,30 @@
 
 mod content_rules;
 mod missed;
+mod saving;
 
 use super::in_force::{self, MEMBERS, MemberKind};
 use super::mode;
-use super::shown_setting::{self, ShownSetting};
+use super::shown_setting::ShownSetting;
 use crate::address::PageName;
 use crate::api::none_if_denied;
 use crate::byte_budget;
 use crate::error::PageError;
 use crate::fields::MAX_LINE_FIELD_BYTES;
 use crate::html::controls::{explained_select, hidden, post, select, text_area, text_field};
-use crate::html::links;
-use crate::html::notice::{SuccessNotice, section_or_notice};
+use crate::html::notice::section_or_notice;
+use crate::html::{cut, links};
 use crate::page::{Page, PageResult};
-use bytes::Bytes;
-use http::Response;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
-use registrar_client::calls;
 use registrar_client::calls::Setting;
-use registrar_explain::exposure::by_configuration;
 use registrar_formats::json_text::indented;
 use registrar_model::{Level, Policy, Subject};
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 /// Returns the subject or context whose settings the page is about: the field `scope`, or else the visitor's context.
-pub(crate) fn scope(page: &Page<'_>) -> Subject {
+fn scope(page: &Page<'_>) -> Subject {
     page.fields.given("scope").map_or_else(|| Subject::new(page.fields.context(), ""), Subject::parse)
-}
-
-pub(crate) fn saved(page: &Page<'_>, scope: &Subject) -> Response<Bytes> {
-    SuccessNotice::Saved.at(page.to(PageName::Settings).with("scope", scope))
 }
 
 /// Shows the settings in force in a scope, a warning of where they have no effect, the forms that change them, and the
@@ -45,7 +38,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
 
     let alias_target = missed::alias_target(&scope, &config);
     let coverage_warning = match &alias_target {
-        Some(target) => missed::by_alias(page, target),
+        Some(target) => missed::by_alias(page, target).await?,
         None if scope.is_context() => {
             section_or_notice(missed::within_context(page, &scope, &config, is_read_only).await)?
         }
@@ -56,7 +49,28 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let rules = content_rules_section(page, &scope, alias_target.as_ref()).await?;
 
     // A refused form keeps the visitor's input, unless the stored configuration has changed in the meantime.
-    let keeps_input = error.is_some() && page.name == PageName::Settings && config.is_posted(page);
+    let has_input = error.is_some() && page.fields.has("compatibilityLevel");
+    let keeps_input = has_input && config.is_posted(page);
+    let mode_controls = mode::controls(page, &scope).await?;
+    let config_controls = if may_change && !is_read_only { controls(page, &scope, &config, keeps_input) } else { None };
+    let form = html! {
+        (hidden("scope", &scope))
+        (mode_controls)
+        @if may_change {
+            h2 { "Configuration of this scope" }
+            @if let Some(controls) = &config_controls { (controls) } @else if is_read_only {
+                p.notice { "The mode is read-only, so the configuration cannot be changed." }
+            } @else {
+                p.notice { "The configuration is too long for a form on this page. Change it through the API." }
+            }
+        }
+        div.actions {
+            @if config_controls.is_some() || !mode_controls.0.is_empty() { button { "Save the settings" } }
+            @if may_change && !is_read_only && config.stored.is_some() {
+                button.quiet name="inherit" value="true" { "Return to the inherited configuration" }
+            }
+        }
+    };
 
     Ok(page.show_with(
         error.as_ref(),
@@ -66,13 +80,8 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             (coverage_warning)
             h2 { "In force" }
             (in_force)
-            (mode::form(page, &scope).await?)
-            @if may_change {
-                h2 { "Configuration of this scope" }
-                @if is_read_only {
-                    p.notice { "The mode is read-only, so the configuration cannot be changed." }
-                } @else { (form(page, &scope, &config, keeps_input)) }
-            }
+            @if has_input && !keeps_input { (unsaved_input(page)) }
+            @if may_change || !mode_controls.0.is_empty() { (post(page, PageName::Settings, &form)) }
             @if let Some(rules) = rules {
                 h2 { "Content rules" }
                 (rules)
@@ -119,9 +128,21 @@ fn scope_links(page: &Page<'_>, scope: &Subject) -> Markup {
     }
 }
 
-/// Renders the form that edits the configuration of a scope. It has the stored values, or with `keeps_input` those that
-/// the visitor has just posted.
-fn form(page: &Page<'_>, scope: &Subject, config: &ShownSetting, keeps_input: bool) -> Markup {
+/// Renders what the visitor has entered, for a form that has to show somebody else's configuration instead.
+fn unsaved_input(page: &Page<'_>) -> Markup {
+    html! {
+        div.notice {
+            p { "You had entered this:" }
+            @for (name, label, _) in MEMBERS {
+                @if let Some(text) = page.fields.given(name) { p { (label) ": " code { (cut::line(text)) } } }
+            }
+        }
+    }
+}
+
+/// Renders the controls that edit the configuration of a scope, or `None` if they do not fit on the page. They have the
+/// stored values, or with `keeps_input` those that the visitor has just posted.
+fn controls(page: &Page<'_>, scope: &Subject, config: &ShownSetting, keeps_input: bool) -> Option<Markup> {
     let text_of = |name: &str| match config.stored.as_ref().and_then(|stored| stored.get(name)) {
         _ if keeps_input => page.fields.text(name).to_owned(),
         Some(Value::String(text)) => text.clone(),
@@ -135,9 +156,7 @@ fn form(page: &Page<'_>, scope: &Subject, config: &ShownSetting, keeps_input: bo
     };
     // Saving the form without a member would remove that member.
     if !MEMBERS.iter().all(fits_on_page) {
-        return html! {
-            p.notice { "The configuration is too long for a form on this page. Change it through the API." }
-        };
+        return None;
     }
 
     let control =
@@ -145,29 +164,21 @@ fn form(page: &Page<'_>, scope: &Subject, config: &ShownSetting, keeps_input: bo
 
     let (json_members, simple_members): (Vec<_>, Vec<_>) =
         MEMBERS.iter().partition(|(.., kind)| *kind == MemberKind::Json);
-    post(
-        page,
-        PageName::Settings,
-        &html! {
-            (hidden("scope", scope))
-            (config.field())
-            p.muted {
-                "Once you save settings here, they replace the inherited ones and stop following them, unless the server inherits each option. "
-                "The first save therefore copies the inherited level, metadata and rules. "
-                "With nothing set, this scope has no configuration."
-            }
-            div.fields {
-                @for member in simple_members { (control(member)) }
-            }
-            details open[keeps_input] {
-                summary { "Metadata and rule sets, as JSON" }
-                @for member in json_members { (control(member)) }
-            }
-            div.actions {
-                button { "Save the configuration" }
-            }
-        },
-    )
+    Some(html! {
+        (config.field())
+        p.muted {
+            "Once you save settings here, they replace the inherited ones and stop following them, unless the server inherits each option. "
+            "The first save therefore copies the inherited level, metadata and rules. "
+            "With nothing set, this scope has no configuration."
+        }
+        div.fields {
+            @for member in simple_members { (control(member)) }
+        }
+        details open[keeps_input] {
+            summary { "Metadata and rule sets, as JSON" }
+            @for member in json_members { (control(member)) }
+        }
+    })
 }
 
 /// Renders the input for one member of the configuration, with `text` as its value.
@@ -209,57 +220,8 @@ fn explanation(level: Level) -> &'static str {
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let scope = scope(page);
-    match store(page, &scope).await {
+    match Box::pin(saving::save(page, &scope)).await {
         Err(error) => show(page, Some(error.for_form()?)).await,
         response => response,
     }
-}
-
-/// Saves the posted configuration of a scope, or removes the configuration if the form is empty. It fails if the stored
-/// one has changed since the form was shown. Only the members that differ are sent, because setting an alias needs a
-/// permission on its target. A scope's first configuration also takes over inherited values.
-async fn store(page: &Page<'_>, scope: &Subject) -> PageResult {
-    let config = ShownSetting::read(page, Setting::Config, scope).await?;
-    if !config.is_posted(page) {
-        return Err(shown_setting::outdated());
-    }
-
-    let stored = config.stored;
-    let mut update = Map::new();
-    let mut is_form_empty = true;
-    for (name, label, kind) in MEMBERS {
-        let value = match (page.fields.text(name), kind) {
-            (text, _) if text.trim().is_empty() => Value::Null,
-            (text, MemberKind::Switch | MemberKind::Json) => page.json_member(name, label, text)?,
-            (text, _) => text.into(),
-        };
-        is_form_empty &= value.is_null();
-
-        let stored_value = stored.as_ref().map_or(&Value::Null, |stored| &stored[name]);
-        if value != *stored_value {
-            let name_in_request = if kind == MemberKind::Level { "compatibility" } else { name };
-            update.insert(name_in_request.to_owned(), value);
-        }
-    }
-
-    let exposures = Box::pin(by_configuration(&page.api, scope, (!is_form_empty).then_some(&update))).await?;
-    let way_back = page.to(PageName::Settings).with("scope", scope);
-    if let Some(question) = super::exposure::unconfirmed(page, &exposures, &way_back)? {
-        return Ok(question);
-    }
-
-    if is_form_empty {
-        // Remove the configuration, because an empty one would still hide the inherited one.
-        if stored.is_some() {
-            shown_setting::save(page, calls::reset(Setting::Config, scope)).await?;
-        }
-        return Ok(saved(page, scope));
-    }
-
-    // A scope's first configuration can hide the inherited one, so it takes over the inherited values.
-    if stored.is_none() {
-        registrar_client::carry_inherited(&page.api, &scope.to_string(), &mut update).await?;
-    }
-    shown_setting::save(page, calls::set(Setting::Config, scope, update.into())).await?;
-    Ok(saved(page, scope))
 }

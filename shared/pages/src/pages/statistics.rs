@@ -80,8 +80,11 @@ async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
     let first_day = today.saturating_sub(DAYS - 1);
     let (events, has_all_events) = events_since(page, first_day * DAY_MILLIS).await?;
     let Some(oldest) = events.last() else {
-        let next = html! { "The charts are made from audit events. Each change leaves one, such as this:" };
-        let empty = command::empty("Nothing has changed in the last two weeks.", &next, &command::register_first(page));
+        let next = command::register_first(
+            page,
+            "The charts are made from audit events. Each change leaves one, such as this:",
+        );
+        let empty = command::empty("Nothing has changed in the last two weeks.", &next);
         return Ok(html! {
             h2 { "Changes" }
             (empty)
@@ -180,7 +183,7 @@ fn dashboard(page: &Page<'_>) -> Markup {
             ":"
         };
         let setting = code::plain("Command", "export REGISTRAR_UI_DASHBOARD_URL=ADDRESS");
-        return command::empty("No dashboard is named.", &next, &setting);
+        return command::empty("No dashboard is named.", &html! { p { (next) } (setting) });
     };
     html! {
         p {

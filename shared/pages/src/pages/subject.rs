@@ -3,7 +3,7 @@
 use super::{drafts, history, in_force, refusals, relations, toolbar, usage, version};
 use crate::address::{Address, PageName};
 use crate::api::answers::{StoredVersion, Summary};
-use crate::api::none_if_not_found;
+use crate::api::{name_of, none_if_not_found};
 use crate::error::PageError;
 use crate::html::notice::{badge, section_or_notice};
 use crate::html::{command, links};
@@ -11,6 +11,7 @@ use crate::page::{Page, PageResult};
 use http::StatusCode;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
+use registrar_client::{Transport, deleted_with_subject};
 use registrar_model::Subject;
 use registrar_text::shorten;
 
@@ -39,8 +40,11 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 
     let subject = &summary.subject;
     let requested_version = page.fields.number("version")?;
-    let latest = summary.latest_version.or(summary.versions.last().copied()).or_else(|| summary.all_versions().pop());
-    let stored = page.api.version(subject, requested_version.or(latest).unwrap_or_default()).await?;
+    let number = match requested_version.or(summary.latest_version).or(summary.versions.last().copied()) {
+        Some(number) => number,
+        None => last_live_version(page, &summary).await?,
+    };
+    let stored = page.api.version(subject, number).await?;
     page.ui_request.admit(stored.content.schema.len()).await;
 
     let view_name = chosen_view(page);
@@ -88,6 +92,12 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
+/// Returns the version that was the highest when the subject was deleted. A higher one may have been deleted before.
+async fn last_live_version(page: &Page<'_>, summary: &Summary) -> Result<u32, PageError> {
+    let deleted_together = page.api.call(deleted_with_subject(&name_of(&summary.subject))).await?.deleted_versions;
+    Ok(deleted_together.into_iter().max().or_else(|| summary.all_versions().pop()).unwrap_or_default())
+}
+
 /// Returns the name of the tab that a subject's page shows, from the field `view`. A request with the field `before`,
 /// which pages the history, always gets the tab History. The empty name is the default tab, Fields.
 fn chosen_view(page: &Page<'_>) -> &'static str {
@@ -112,7 +122,12 @@ async fn view(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, chosen
         "references" => relations::of(page, summary, stored).await,
         "settings" => Ok(html! {
             (in_force::of(page, &summary.subject).await?)
-            p { a href=(page.to(PageName::Settings).with("scope", &summary.subject)) { "Change" } }
+            @let may = |action| page.may_change(action, Resource::Subject(&summary.subject));
+            p {
+                a href=(page.to(PageName::Settings).with("scope", &summary.subject)) {
+                    @if may(Action::UpdateConfig) || may(Action::UpdateMode) { "Change" } @else { "See its content rules" }
+                }
+            }
         }),
         _ => version::view(page, stored, chosen).await,
     }
@@ -147,15 +162,17 @@ fn owner(stored: &StoredVersion) -> Option<String> {
 
 /// Shows the 404 page of a subject without versions. It leads to the subject's settings and drafts, which may exist.
 async fn without_versions(page: &Page<'_>, subject: &Subject) -> PageResult {
+    let may_register = page.may_register(subject) && !super::mode::is_read_only(page, subject).await?;
     let next = html! {
-        @if page.may_register(subject) {
-            a href=(page.to(PageName::Register).with("subject", subject)) { "Register a schema" }
-            ", see its "
-        } @else { "See its " }
-        a href=(page.to(PageName::Settings).with("scope", subject)) { "settings" }
-        ", or run:"
+        p.actions {
+            @if may_register { a href=(page.to(PageName::Register).with("subject", subject)) { "Register a schema" } }
+            @if page.may(Action::ReadConfig, Resource::Subject(subject)) {
+                a href=(page.to(PageName::Settings).with("scope", subject)) { "See its settings" }
+            }
+        }
+        @if may_register { (command::register(page, "This registers an example:", subject)) }
     };
-    let empty = command::empty("This subject has no versions.", &next, &command::register(page, subject));
+    let empty = command::empty("This subject has no versions.", &next);
     let mut response = page.show(
         &subject.to_string(),
         &html! {

@@ -61,7 +61,7 @@ async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageE
     }
 
     let new_subject = html! {
-        @if let Some(context) = context_for_new_subject(page) {
+        @if let Some(context) = context_for_new_subject(page).await? {
             a.button.quiet href=(page.to(PageName::Register).within(&context)) { "New subject" }
         }
     };
@@ -93,7 +93,7 @@ fn unsearched_schemas(query: &ListQuery<'_>) -> Markup {
 
 /// Returns a context in which the visitor may create a subject, by a registration or a draft. It prefers the context
 /// that the page shows.
-fn context_for_new_subject(page: &Page<'_>) -> Option<ContextName> {
+async fn context_for_new_subject(page: &Page<'_>) -> Result<Option<ContextName>, PageError> {
     let shown = page.fields.context();
     // A pattern covers its own beginning, which for all subjects is the empty name.
     let mut samples = vec![Subject::new(shown.clone(), "")];
@@ -102,10 +102,11 @@ fn context_for_new_subject(page: &Page<'_>) -> Option<ContextName> {
         samples.extend(contexts.map(|context| Subject::new(context, grant.subjects.stem())));
     }
     samples.sort_by_key(|sample| *sample.context() != shown);
-    samples
-        .iter()
-        .find(|sample| page.may_register(sample) || page.may_propose(sample))
-        .map(|sample| sample.context().clone())
+    let Some(sample) = samples.iter().find(|sample| page.may_register(sample) || page.may_propose(sample)) else {
+        return Ok(None);
+    };
+    let is_read_only = super::mode::is_read_only(page, &Subject::new(sample.context().clone(), "")).await?;
+    Ok((!is_read_only).then(|| sample.context().clone()))
 }
 
 /// Renders why the list is empty, and what to do next. `unjudged` counts the subjects whose level is hidden.
@@ -124,16 +125,19 @@ async fn nothing_found(page: &Page<'_>, query: &ListQuery<'_>, unjudged: usize) 
     let is_filtered = query.is_narrowed();
     let next = html! {
         @if is_filtered {
-            a href=(query.without_filters(page)) { "Search all contexts, states and versions" }
-            ", or register a schema:"
-        } @else {
-            "A subject begins with its first schema. "
-            a href=(page.to_here(PageName::Check)) { "Paste one" }
-            ", or run:"
+            p { a href=(query.without_filters(page)) { "Search all contexts, states and versions" } }
+        } @else if context_for_new_subject(page).await?.is_some() {
+            p { "A subject begins with its first schema. " a href=(page.to_here(PageName::Check)) { "Paste one" } "." }
         }
+        (command::register_first(page, "This registers a schema:"))
     };
-    let why = if is_filtered { "No subject matches." } else { "There are no subjects here yet." };
-    Ok(html! { (table::unjudged_notice(unjudged)) (command::empty(why, &next, &command::register_first(page))) })
+    let limit = page.limit_of_permissions();
+    let why = if is_filtered {
+        format!("No subject{limit} matches.")
+    } else {
+        format!("There are no subjects here yet{limit}.")
+    };
+    Ok(html! { (table::unjudged_notice(unjudged)) (command::empty(&why, &next)) })
 }
 
 /// Whether the list is empty because the signed-in visitor has no role, as after a first sign-in. The page says so,

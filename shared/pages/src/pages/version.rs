@@ -54,6 +54,10 @@ pub(crate) async fn confirm_state(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let number: u32 = page.fields.needed("version")?;
     page.require_permission(Action::ChangeVersionState, &subject)?;
+    if !page.api.summary(&subject).await?.versions.contains(&number) {
+        return Err(PageError::new(http::StatusCode::NOT_FOUND, "The subject has no such live version."));
+    }
+
     let state = page.fields.one_of("state", &["DEPRECATED", "DISABLED"])?.unwrap_or("DISABLED");
     let disables = state == "DISABLED";
     let verb = if disables { "Disable" } else { "Deprecate" };

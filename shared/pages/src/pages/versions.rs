@@ -54,13 +54,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             } @else if next.is_some() {
                 p.notice { "There is no such version in this part of the registry. Continue on the next page." }
             } @else {
-                ({
-                    command::empty(
-                        "There is no such version.",
-                        &html! { "Choose another filter, or register a schema:" },
-                        &command::register_first(page),
-                    )
-                })
+                (command::empty(&format!("There is no such version{}.", page.limit_of_permissions()), &command::register_first(page, "This registers one:")))
             }
             (cursor_pager(page, first_page, next))
         },

@@ -24,12 +24,10 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let webhooks: Vec<Webhook> = page.api.fetch(calls::webhooks()).await?;
     let headings = ["Webhook", "State", "Lag", "Last success", "Last failure", "Dead letters"];
     let rows = webhooks.iter().map(|webhook| row(page, webhook));
-    let next = html! {
-        "The operator names their receivers in REGISTRAR_WEBHOOKS, or on AWS in the parameter WebhooksSecret. This lists them:"
-    };
+    let lead = "The operator names their receivers in REGISTRAR_WEBHOOKS, or on AWS in the parameter WebhooksSecret. This lists them:";
     let content = html! {
         @if webhooks.is_empty() {
-            (command::empty("There are no webhooks.", &next, &command::curl(page, &calls::webhooks())))
+            (command::empty("There are no webhooks.", &command::suggestion(lead, &command::curl(page, &calls::webhooks()))))
         } @else {
             (long_table(page, "Webhooks", headings, webhooks.len(), rows, "Use the API for the full list."))
         }
@@ -46,7 +44,9 @@ fn row(page: &Page<'_>, webhook: &Webhook) -> [Markup; 6] {
             p.muted { (cut::line(&webhook.destination)) }
         },
         html! {
-            (badge(&webhook.state.to_lowercase().replace('_', " ")))
+            @if webhook.state == "ACTIVE" && webhook.dead_letters > 0 { (badge("undelivered")) } @else {
+                (badge(&webhook.state.to_lowercase().replace('_', " ")))
+            }
             @if let Some(next) = webhook.next_attempt {
                 p.muted { "Attempt " (webhook.attempts + 1) " at " (instant(next)) }
             }
@@ -82,7 +82,7 @@ async fn dead_letters(page: &Page<'_>, name: &str) -> PageResult {
     let rows = items.iter().map(|letter| letter_row(page, letter));
     let content = html! {
         @if items.is_empty() {
-            p.notice { "This webhook has no dead letters." }
+            p.notice { "This webhook has no dead letters" (page.limit_of_permissions()) "." }
         } @else {
             div.actions { (resend_button(page, name)) }
             (long_table(page, "Dead letters", ["Failed", "What", "Where", "Reason"], items.len(), rows, "Use the API for the full list."))

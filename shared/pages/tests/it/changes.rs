@@ -128,7 +128,7 @@ async fn a_draft_with_a_hidden_reference_gets_no_verdict(table: TestTable) {
     site.done("POST /subjects/secret/versions", json!({"schema": record("int")})).await;
     let references = json!([{"name": "R", "subject": "secret", "version": 1}]);
     site.done("POST /subjects/a/drafts", json!({"schema": "\"int\"", "references": references})).await;
-    for (role, verdict) in [("operator", "would accept"), ("viewer=a", "cannot be judged")] {
+    for (role, verdict) in [("operator", "would accept"), ("viewer=a", "which you may not read")] {
         let page = words(site.signed_in(&[role]).await.get("draft?subject=a&draft=1").await.body());
         assert!(page.contains(verdict), "{page}");
     }

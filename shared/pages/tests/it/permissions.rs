@@ -33,8 +33,14 @@ const CHANGES: [Change; 9] = [
         &[("subject", "a"), ("version", "1"), ("permanent", "true"), ("confirmation", "a")],
         2,
     ),
-    ("settings?scope=a", "Save the configuration", "settings", &[("scope", "a"), ("compatibilityLevel", "NONE")], 2),
-    ("settings", "Save the mode", "mode", &[("mode", "READONLY")], 2),
+    (
+        "settings?scope=a",
+        "Configuration of this scope",
+        "settings",
+        &[("scope", "a"), ("compatibilityLevel", "NONE")],
+        2,
+    ),
+    ("settings", "Save the settings", "settings", &[("mode", "READONLY")], 2),
     ("contexts", "Save the context", "contexts", &[("name", "new")], 2),
 ];
 

@@ -73,7 +73,7 @@ async fn a_configuration_that_does_not_fit_gets_no_form_that_would_lose_a_part_o
     site.done("PUT /config/s", json!({"compatibilityGroup": "g".repeat(40_000)})).await;
     let page = browser.get("settings?scope=s").await;
     assert_says(&page, &["too long for a form"]);
-    assert!(!page.body().contains("Save the configuration"));
+    assert!(!page.body().contains("name=\"compatibilityLevel\""));
 }
 
 #[tokio::test]

@@ -123,7 +123,11 @@ async fn a_change_needs_its_origin_and_the_token_of_its_session(table: TestTable
             (&[ORIGIN], &other.token),
         ] {
             let headers: Vec<_> = origins.iter().map(|origin| ("origin", *origin)).chain([FORM]).collect();
-            assert_eq!(browser.send("POST /ui/mode", &headers, body(token)).await.status(), 403, "{origins:?} {token}");
+            assert_eq!(
+                browser.send("POST /ui/settings", &headers, body(token)).await.status(),
+                403,
+                "{origins:?} {token}"
+            );
         }
         let refused = cookieless.post("mode", &[("mode", "READONLY")]).await;
         assert_eq!((refused.status().as_u16(), header(&refused, "set-cookie")), (403, ""));

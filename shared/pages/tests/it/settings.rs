@@ -40,10 +40,10 @@ async fn the_source_of_a_setting_is_where_its_value_was_set(table: TestTable) {
         ("s", "mode", "READWRITE", "s", "Mode READWRITE subject s"),
         ("s", "mode", "", "s", "Mode READONLY the default context"),
     ] {
-        let form = if field == "mode" { "mode" } else { "settings" };
+        let form = if field == "mode" { "shownMode" } else { "shown" };
         let shown = shown_in(&mut browser, form, saved).await;
         assert_eq!(
-            browser.post(form, &[("scope", saved), ("shown", &shown), (field, value)]).await.status(),
+            browser.post("settings", &[("scope", saved), (form, &shown), (field, value)]).await.status(),
             303,
             "{saved} {field}"
         );
@@ -58,18 +58,17 @@ async fn the_source_of_a_setting_is_where_its_value_was_set(table: TestTable) {
     }
 }
 
-/// The field by which the form of a scope says what it has shown.
+/// The value of the field `form`, by which the form of a scope says what it has shown.
 async fn shown_in(browser: &mut Browser, form: &str, scope: &str) -> String {
     let page = browser.get(&format!("settings?scope={scope}")).await;
-    let heading = if form == "mode" { "Mode of this scope" } else { "Configuration of this scope" };
-    between(page.body().split_once(heading).unwrap().1, "name=\"shown\" value=\"", "\"").unwrap_or_default().to_owned()
+    between(page.body(), &format!("name=\"{form}\" value=\""), "\"").unwrap().to_owned()
 }
 
 async fn a_form_does_not_undo_what_it_has_not_shown(table: TestTable) {
     let site = Site::new(table).await;
     site.done("PUT /config/s", json!({"compatibility": "FULL"})).await;
     let mut browser = site.signed_in(&["operator"]).await;
-    let shown = shown_in(&mut browser, "settings", "s").await;
+    let shown = shown_in(&mut browser, "shown", "s").await;
     site.done("PUT /config/s", json!({"compatibilityGroup": "theirs"})).await;
     let answer = browser.post("settings", &[("scope", "s"), ("shown", &shown), ("compatibilityLevel", "NONE")]).await;
     assert!(answer.status() == 409 && answer.body().contains("value=\"theirs\""));
@@ -86,23 +85,22 @@ async fn of_two_saves_at_once_only_one_passes(table: TestTable) {
     let mut fast = site.beside(&[]).signed_in(&["operator"]).await;
     for scope in ["", ":.c:", "s"] {
         for (form, field, route, lost, saved) in [
-            ("settings", "compatibilityLevel", "config", "NONE", "FULL"),
-            ("settings", "compatibilityLevel", "config", "NONE", "FORWARD"),
-            ("settings", "compatibilityLevel", "config", "", "FULL"),
-            ("mode", "mode", "mode", "READONLY", "IMPORT"),
-            ("mode", "mode", "mode", "READONLY", "READWRITE"),
+            ("shown", "compatibilityLevel", "config", "NONE", "FULL"),
+            ("shown", "compatibilityLevel", "config", "NONE", "FORWARD"),
+            ("shown", "compatibilityLevel", "config", "", "FULL"),
+            ("shownMode", "mode", "mode", "READONLY", "IMPORT"),
+            ("shownMode", "mode", "mode", "READONLY", "READWRITE"),
         ] {
             let shown = shown_in(&mut slow, form, scope).await;
-            let [lost_form, saved_form] =
-                [lost, saved].map(|value| [("scope", scope), ("shown", &shown), (field, value)]);
+            let [lost_form, saved_form] = [lost, saved].map(|value| [("scope", scope), (form, &shown), (field, value)]);
             let mut stop = site.at.faults.stop_at_nth(Operation::Commit, 1, Point::Before);
             let second = async {
                 stop.reached().await;
-                let answer = fast.post(form, &saved_form).await;
+                let answer = fast.post("settings", &saved_form).await;
                 stop.release();
                 answer
             };
-            let (first, second) = tokio::join!(slow.post(form, &lost_form), second);
+            let (first, second) = tokio::join!(slow.post("settings", &lost_form), second);
             assert_eq!([first.status(), second.status()], [409, 303], "{scope} {form} {saved}");
             assert!(first.body().contains("Nothing was saved"));
             assert_eq!(site.done(&format!("GET /{route}/{scope}"), NONE).await[field], saved);

@@ -1,11 +1,11 @@
 //! Renders the heading of a schema's type, and the rows of its table of fields.
 
+use super::anchors::{Anchors, anchor};
 use super::sections::{Member, Section};
 use super::uses::OutsideUses;
 use crate::address::PageName;
 use crate::html::cut::{self, visible};
 use crate::html::encryption::EncryptionMarks;
-use crate::html::links;
 use crate::html::notice::badge;
 use crate::page::Page;
 use crate::type_names::{Definition, TypeNames};
@@ -15,12 +15,13 @@ use registrar_formats::review::{Declaration, SubschemaRole, TreeRow};
 use registrar_model::Subject;
 use registrar_text::unescape_pointer_step;
 use serde_json::value::RawValue;
-use std::hash::{DefaultHasher, Hasher};
 
 /// The deepest indentation of a line. Lines that are nested more deeply begin in the same column.
 const MAX_INDENT: usize = 8;
 /// The most values of a JSON `enum` that are listed one by one.
 const MAX_ENUM_VALUES: usize = 500;
+/// The longest path of a field that gets a link to its history. A gateway would refuse a much longer address.
+const MAX_LINKED_PATH_BYTES: usize = 800;
 /// The attributes of a type or field that its description lists. Most of them restrict the valid values.
 const SHOWN_ATTRIBUTES: [&str; 21] = [
     "format",
@@ -45,13 +46,6 @@ const SHOWN_ATTRIBUTES: [&str; 21] = [
     "minProperties",
     "maxProperties",
 ];
-
-/// Returns the HTML id of the row with this full name. It is a hash, since the name may be long and have any letters.
-pub(crate) fn anchor(path: &str) -> String {
-    let mut hash = DefaultHasher::new();
-    hash.write(path.as_bytes());
-    format!("n{:x}", hash.finish())
-}
 
 fn link(definition: &Definition<'_>, text: &str) -> Markup {
     html! {
@@ -175,6 +169,7 @@ pub(super) struct RowRenderer<'a> {
     /// The subject whose version the schema is, if it is one.
     pub(super) subject: Option<&'a Subject>,
     pub(super) types: &'a TypeNames<'a>,
+    pub(super) anchors: &'a Anchors,
     pub(super) uses: &'a OutsideUses,
     pub(super) encryption: &'a EncryptionMarks,
 }
@@ -205,7 +200,7 @@ impl RowRenderer<'_> {
         let declared = row.declaration;
         let level = if member.level > 0 { format!(" level-{}", member.level.min(MAX_INDENT)) } else { String::new() };
         html! {
-            tr class={ "row" (level) } id={ "field-" (member.index) } data-level=[(member.level > 0).then_some(member.level)] {
+            tr class={ "row" (level) } id=(self.anchors.own(member.index)) data-level=[(member.level > 0).then_some(member.level)] {
                 th.part[self.types.is_json() && declared.facts.role == SubschemaRole::Part] scope="row" { (self.name(member.index, row, &row.name)) (badges(declared)) }
                 @if columns.has_types { " " td.of-type { (self.kind(member)) } }
                 @if columns.has_numbers { td.of-value { @if let Some(number) = declared.number { code.number-of-field { (number) } } } }
@@ -223,16 +218,16 @@ impl RowRenderer<'_> {
     fn name(&self, index: usize, row: &TreeRow<'_>, name: &str) -> Markup {
         let title = if self.types.is_json() { title_of_part(row) } else { None };
         html! {
-            a.name id=[row.path.as_deref().map(anchor)] href={ "#field-" (index) } {
+            a.name href={ "#" (self.anchors.own(index)) } {
                 @if let Some(title) = title { bdi { (cut::line(&title)) } " " }
                 bdi { (visible(name)) }
             }
-            (self.anchors_of_pointers(row))
+            (self.further_anchors(index))
         }
     }
 
-    fn anchors_of_pointers(&self, row: &TreeRow<'_>) -> Markup {
-        html! { @if self.types.is_json() { @for key in self.types.keys(row) { span id=(anchor(&key)) {} } } }
+    fn further_anchors(&self, index: usize) -> Markup {
+        html! { @for id in self.anchors.further(index) { span id=(id) {} } }
     }
 
     fn kind(&self, member: &Member<'_>) -> Markup {
@@ -240,7 +235,7 @@ impl RowRenderer<'_> {
             code.kind {
                 @if let Some(combination) = member.combination { (combination) } @else { (linked_kind(member.row, self.types)) }
                 @if let Some(items) = member.items {
-                    "<" span id={ "field-" (member.index + 1) } { (self.anchors_of_pointers(items)) (linked_kind(items, self.types)) } ">"
+                    "<" span id=(self.anchors.own(member.index + 1)) { (self.further_anchors(member.index + 1)) (linked_kind(items, self.types)) } ">"
                 }
             }
         }
@@ -267,19 +262,16 @@ impl RowRenderer<'_> {
         }
     }
 
-    /// Renders the link to the search for the versions that have this field. Returns `None` for a row that is no field.
+    /// Renders the link to the versions that have this field. Returns `None` for a row that is no field.
     fn history(&self, section: &Section<'_>, row: &TreeRow<'_>) -> Option<Markup> {
-        let record = if self.types.is_json() { None } else { section.row.path.as_deref() };
         let is_field = if self.types.is_json() {
             row.declaration.facts.role == SubschemaRole::Property
         } else {
             row.path.is_some()
                 && matches!(section.row.declaration.kind.as_str(), "record" | "error" | "message" | "group")
         };
-        if !is_field {
-            return None;
-        }
-        let address = links::history_of_field(self.page, self.subject?, record, &row.name)?;
+        let path = row.path.as_deref().filter(|path| is_field && path.len() <= MAX_LINKED_PATH_BYTES)?;
+        let address = self.page.to(PageName::Field).with("subject", self.subject?).with("path", path);
         Some(html! { a href=(address) aria-label={ "History of " (row.name) } { "history" } })
     }
 }

@@ -8,7 +8,7 @@ use std::ptr;
 
 /// A named type, or a whole JSON Schema, with its fields or symbols.
 pub(super) struct Section<'a> {
-    /// The index of the type's row in the schema. Links to `#field-N` use it, so it is the same in every release.
+    /// The index of the type's row in the schema.
     pub(super) index: usize,
     pub(super) row: &'a TreeRow<'a>,
     /// Whether the type's name can begin with a namespace, as in Avro. In Protobuf, it begins with the enclosing types.

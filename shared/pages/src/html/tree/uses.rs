@@ -1,5 +1,6 @@
 //! Finds and renders the fields that use a named type, in its own schema and in those that import it.
 
+use super::Anchors;
 use crate::html::controls::count_of;
 use crate::html::cut::visible;
 use crate::page::Page;
@@ -17,8 +18,8 @@ const MAX_USES: usize = 100;
 pub(crate) struct TypeUse {
     /// The version that uses the type, or `None` if the use is in the schema that defines the type.
     pub(crate) version: Option<(Subject, u32)>,
-    /// The index of the row that uses the type, in its schema's tree of fields.
-    pub(crate) row: usize,
+    /// The HTML id of the row that uses the type, on the page of its schema.
+    pub(crate) anchor: String,
     pub(crate) label: String,
 }
 
@@ -40,11 +41,12 @@ impl OutsideUses {
     }
 
     /// Adds the uses within the shown schema itself.
-    pub(super) fn add_own(&mut self, rows: &[TreeRow<'_>], types: &TypeNames<'_>) {
+    pub(super) fn add_own(&mut self, rows: &[TreeRow<'_>], types: &TypeNames<'_>, anchors: &Anchors) {
         for (index, (row, label)) in rows.iter().zip(labels(rows)).enumerate() {
             // The definition of one of the schema's own types has no other page.
             for definition in types.used_by(row).into_iter().filter(|definition| definition.page.is_none()) {
-                let type_use = TypeUse { version: None, row: index, label: label.to_owned() };
+                let type_use =
+                    TypeUse { version: None, anchor: anchors.own(index).to_owned(), label: label.to_owned() };
                 self.uses.entry(definition.key).or_default().push(type_use);
             }
         }
@@ -86,7 +88,7 @@ fn line_of_uses(page: &Page<'_>, uses: &[&TypeUse]) -> Markup {
         p.uses {
             @for (index, type_use) in uses.iter().enumerate() {
                 (if index == 0 { "Used by " } else { ", " })
-                a href={ (address.as_deref().unwrap_or_default()) "#field-" (type_use.row) } {
+                a href={ (address.as_deref().unwrap_or_default()) "#" (type_use.anchor) } {
                     bdi { (visible(&type_use.label)) }
                 }
             }

@@ -21,10 +21,9 @@ pub(super) async fn all(page: &Page<'_>) -> Result<Markup, PageError> {
     let rules = page.api.call(calls::rules::list()).await?;
     if rules.is_empty() {
         let presets = command::curl(page, &calls::rules::presets());
-        let next = html! {
-            "A rule refuses schemas by their content, or warns. This lists the presets:"
-        };
-        return Ok(command::empty("There are no content rules.", &next, &presets));
+        let next =
+            command::suggestion("A rule refuses schemas by their content, or warns. This lists the presets:", &presets);
+        return Ok(command::empty("There are no content rules.", &next));
     }
 
     if rules.iter().all(|rule| rule.subjects.is_empty()) {

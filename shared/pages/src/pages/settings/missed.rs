@@ -1,6 +1,6 @@
 //! Renders warnings on the settings page about the subjects and contexts on which the shown settings have no effect.
 
-use crate::api::none_if_denied;
+use crate::api::{none_if_denied, none_if_not_found};
 use crate::error::PageError;
 use crate::html::links;
 use crate::page::Page;
@@ -23,14 +23,17 @@ pub(super) fn alias_target(scope: &Subject, config: &ShownSetting) -> Option<Sub
     overriding_alias(scope, config.stored.as_ref()?)
 }
 
-pub(super) fn by_alias(page: &Page<'_>, target: &Subject) -> Markup {
-    html! {
+pub(super) async fn by_alias(page: &Page<'_>, target: &Subject) -> Result<Markup, PageError> {
+    let summary = none_if_denied(none_if_not_found(page.api.summary(target).await))?;
+    let is_empty = summary.is_some_and(|summary| summary.is_none_or(|summary| summary.versions.is_empty()));
+    Ok(html! {
         p.notice.warn {
             "This name is an alias, so its mode, level and rules have no effect. Only those of "
             (links::scope(page, target))
             " count."
+            @if is_empty { " That subject has no versions, so clients find none under this name." }
         }
-    }
+    })
 }
 
 /// Renders warnings that name the scopes, such as subjects, whose own settings override those of the context `scope`.

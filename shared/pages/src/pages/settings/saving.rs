@@ -1,0 +1,141 @@
+//! Saves the posted settings form, which has the configuration and the mode of one scope.
+
+use crate::address::PageName;
+use crate::error::PageError;
+use crate::html::notice::SuccessNotice;
+use crate::page::{Page, PageResult};
+use crate::pages::in_force::{self, MEMBERS, MemberKind};
+use crate::pages::mode::mode_in;
+use crate::pages::shown_setting::ShownSetting;
+use registrar_client::calls::{self, Setting};
+use registrar_explain::exposure::by_configuration;
+use registrar_model::{Mode, Subject};
+use serde_json::{Map, Value, json};
+
+const LEVEL: &str = "compatibilityLevel";
+
+/// What a form does to the configuration of its scope.
+enum ConfigChange {
+    /// These members of the request differ from the stored ones.
+    Update(Map<String, Value>),
+    /// The scope follows the one above it again. An empty configuration would still hide the inherited one.
+    Remove,
+}
+
+/// Saves the parts of the form that differ from what is stored. It writes nothing if one of them has changed since the
+/// form was shown.
+pub(super) async fn save(page: &Page<'_>, scope: &Subject) -> PageResult {
+    let way_back = page.to(PageName::Settings).with("scope", scope);
+    let mode = changed_mode(page, scope).await?;
+    let config = ShownSetting::read(page, Setting::Config, scope).await?;
+    let change = config_change(page, scope, &config).await?;
+
+    // A read-only mode would refuse the configuration, so the mode comes last.
+    if let Some(change) = &change {
+        config.require_posted(page)?;
+        let update = if let ConfigChange::Update(update) = change { Some(update) } else { None };
+        let exposures = Box::pin(by_configuration(&page.api, scope, update)).await?;
+        if let Some(question) = crate::pages::exposure::unconfirmed(page, &exposures, &way_back)? {
+            return Ok(question);
+        }
+        save_config(page, scope, &config, update).await?;
+    }
+
+    if let Some(mode) = mode.filter(|_| !page.fields.flag("inherit")) {
+        // Without `force`, IMPORT would delete soft-deleted versions permanently, and nobody would have confirmed that.
+        let call = calls::set(Setting::Mode, scope, json!({ "mode": page.fields.given("mode") })).flag("force", true);
+        mode.save(page, call).await.map_err(|error| if change.is_some() { only_half_saved(&error) } else { error })?;
+    }
+    Ok(SuccessNotice::Saved.at(way_back))
+}
+
+fn only_half_saved(error: &PageError) -> PageError {
+    let cause = error.message.replace(" Nothing was saved; this is the new one.", "");
+    PageError { message: format!("The configuration is saved, but the mode is not. {cause}"), ..*error }
+}
+
+/// Returns the stored mode if the form has another one.
+async fn changed_mode(page: &Page<'_>, scope: &Subject) -> Result<Option<ShownSetting>, PageError> {
+    if !page.fields.has("mode") {
+        return Ok(None);
+    }
+    let mode = ShownSetting::read(page, Setting::Mode, scope).await?;
+    if mode.stored.as_ref().and_then(mode_in).map(Mode::name) == page.fields.given("mode") {
+        return Ok(None);
+    }
+    mode.require_posted(page)?;
+    Ok(Some(mode))
+}
+
+/// Returns how the form changes the stored configuration, or `None` if it does not. Only the members that differ are
+/// sent, because setting an alias needs a permission on its target.
+async fn config_change(
+    page: &Page<'_>,
+    scope: &Subject,
+    config: &ShownSetting,
+) -> Result<Option<ConfigChange>, PageError> {
+    let stored = config.stored.clone().unwrap_or_default();
+    let removal = config.stored.is_some().then_some(ConfigChange::Remove);
+    if page.fields.flag("inherit") {
+        return Ok(removal);
+    }
+    if !MEMBERS.iter().any(|(name, ..)| page.fields.has(name)) {
+        return Ok(None);
+    }
+
+    let mut posted = posted_config(page, &stored)?;
+    if posted.values().all(Value::is_null) {
+        return Ok(removal);
+    }
+
+    // A configuration without a level does not inherit one, but falls back on the server's default.
+    let above = registrar_client::scopes_above(scope).into_iter().nth(1);
+    let loses_level =
+        posted[LEVEL].is_null() && !stored[LEVEL].is_null() && !page.ui_request.settings().inherits_config;
+    if let Some(above) = above.filter(|_| loses_level) {
+        let inherited = in_force::value(page, Setting::Config, &above).await?;
+        if posted.iter().all(|(name, value)| name == LEVEL || *value == inherited[name]) {
+            return Ok(removal);
+        }
+        posted.insert(LEVEL.to_owned(), inherited[LEVEL].clone());
+    }
+
+    posted.retain(|name, value| *value != stored[name]);
+    if let Some(level) = posted.remove(LEVEL) {
+        posted.insert("compatibility".to_owned(), level);
+    }
+    Ok((!posted.is_empty()).then_some(ConfigChange::Update(posted)))
+}
+
+/// Returns each member of a configuration as the form has it. One that is not set is null.
+fn posted_config(page: &Page<'_>, stored: &Value) -> Result<Map<String, Value>, PageError> {
+    let mut posted = Map::new();
+    for (name, label, kind) in MEMBERS {
+        let value = match (page.fields.text(name), kind) {
+            (text, _) if text.trim().is_empty() => Value::Null,
+            (text, MemberKind::Switch | MemberKind::Json) => page.json_member(name, label, text)?,
+            (text, _) if stored[name] == text => text.into(),
+            (text, _) => text.trim().into(),
+        };
+        posted.insert(name.to_owned(), value);
+    }
+    Ok(posted)
+}
+
+/// Writes the members in `update`, or with `None` removes the configuration.
+async fn save_config(
+    page: &Page<'_>,
+    scope: &Subject,
+    config: &ShownSetting,
+    update: Option<&Map<String, Value>>,
+) -> Result<(), PageError> {
+    let Some(mut update) = update.cloned() else {
+        return config.save(page, calls::reset(Setting::Config, scope)).await;
+    };
+
+    // A scope's first configuration can hide the inherited one, so it takes over the inherited values.
+    if config.stored.is_none() {
+        registrar_client::carry_inherited(&page.api, &scope.to_string(), &mut update).await?;
+    }
+    config.save(page, calls::set(Setting::Config, scope, update.into())).await
+}
