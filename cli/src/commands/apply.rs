@@ -166,10 +166,13 @@ impl SubjectReview {
     ) -> Result<Self, Failure> {
         let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config, review).await;
         let mut outcomes = BTreeMap::new();
+        let last = subject.versions.last().map(|version| version.number);
         for PlannedVersion { number, file, body, trial, referenced } in subject.versions {
             configurations::check_members(&file.with_file_name("subject.json").display(), &body)?;
-            let outcome =
-                versions.add(file.display().to_string(), &body, trial, referenced, project.settings_at(&file)?);
+            // The project's rules are about the version that producers will use, and not about its history.
+            let settings = project.settings_at(&file)?;
+            let settings = if Some(number) == last { settings } else { settings.without_project_rules() };
+            let outcome = versions.add(file.display().to_string(), &body, trial, referenced, settings);
             outcomes.insert(number, Box::pin(outcome).await?);
         }
         Ok(Self { subject: subject.name, outcomes, versions: versions.finish() })

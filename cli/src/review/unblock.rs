@@ -81,7 +81,10 @@ pub(crate) async fn explain(
 
     if report.findings.iter().all(Finding::is_exposure) && !report.findings.is_empty() {
         let mut lines = report.lines(style);
-        lines.push("  Give the producer's schema the tags. If plain text is intended, register it with the --accept that `register` prints.".to_owned());
+        lines.push("  Give the producer auto.register.schemas=false and use.latest.version=true, and push a changed schema with its tags. A producer that registers its own schema can write plain text even with the tags.".to_owned());
+        lines.push(
+            "  If plain text is intended, register this schema with the --accept that `register` prints.".to_owned(),
+        );
         lines.extend(registering_steps(client, subject, refused, Action::RegisterSchema).await);
         return Ok((lines, report));
     }

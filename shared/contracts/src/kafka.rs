@@ -13,9 +13,16 @@ pub(crate) fn check_key(subject: &str, old: Contract<'_>, new: Contract<'_>) -> 
     if !subject.ends_with("-key") || is_same_content(old, new) {
         return None;
     }
-    let message = "A new version of a key's schema has a new id, which is part of the key's bytes, so equal keys can move to \
-                   other partitions and compaction no longer joins them; to avoid that, leave the key's schema as it is.";
-    Some(Hazard::of_schema(HazardKind::KeyChanged, message.to_owned()))
+    let remedy = if old.rule_set != new.rule_set && likeness(old.schema, new.schema) != Likeness::Different {
+        "keep its rules as they are; `rules.domainRules = []` in the key's entry leaves it out of a project's rules"
+    } else {
+        "leave the key's schema as it is"
+    };
+    let message = format!(
+        "A new version of a key's schema has a new id, which is part of the key's bytes, so equal keys can move to other \
+         partitions and compaction no longer joins them; to avoid that, {remedy}."
+    );
+    Some(Hazard::of_schema(HazardKind::KeyChanged, message))
 }
 
 fn is_same_content(old: Contract<'_>, new: Contract<'_>) -> bool {

@@ -8,22 +8,26 @@ mod faults;
 pub use configuration::ConfigurationRefusal;
 
 use crate::api::{Api, live_versions};
+use crate::entries::EntryKind;
 use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, SettingKind, shown};
 use crate::order::waves;
 use crate::origins::folder::{self, FolderIds, ReadSchema};
-use crate::version::{StoredVersion, VersionKey};
+use crate::version::{NamedVersion, StoredVersion, VersionKey};
 use crate::{config, soundness};
 use registrar_api::RegisterSchemaResponse;
 use registrar_client::calls::{self, Setting};
 use registrar_client::view::ConfigChange;
-use registrar_client::{Call, Failure, RegistryClient, plain, without_quoted_schema};
+use registrar_client::{Call, Failure, RegistryClient, Transport, plain, without_quoted_schema};
 use registrar_formats::NamedText;
 use registrar_model::{Subject, SubjectGlob};
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+
+/// The place of a version's number in the body of its registration, as after a revert or a change of tags.
+const VERSION_PROPERTY: &str = "/metadata/properties/confluent:version";
 
 /// The schemas and configurations that were read from a folder for `apply`, which lets the registry assign the ids.
 pub struct SchemaFolder(Inventory);
@@ -136,6 +140,8 @@ impl<'a> FolderApply<'a> {
         if !faults.is_empty() {
             return Ok(faults);
         }
+        self.warn_of_missing_keks().await?;
+
         let workers = self.api.workers;
         let configs =
             workers.each("reading", self.folder.scopes(), async |scope| self.plan_config(&scope).await).await?;
@@ -213,6 +219,30 @@ impl<'a> FolderApply<'a> {
     fn missing(&self) -> Vec<Vec<&VersionKey>> {
         let is_missing = |key: &&VersionKey| is_applied(self.folder, key) && !self.numbers.borrow().contains_key(key);
         waves(self.folder).into_iter().map(|wave| wave.into_iter().filter(is_missing).collect()).collect()
+    }
+
+    /// Warns of the folder's key encryption keys that the registry lacks, since `apply` copies no keys.
+    async fn warn_of_missing_keks(&self) -> Result<(), Failure> {
+        let keks = self.folder.entries.keys().filter(|key| key.kind == EntryKind::Kek);
+        let mut missing: Vec<_> = keks.map(|key| key.name.clone()).collect();
+        if missing.is_empty() {
+            return Ok(());
+        }
+
+        // A caller who may not list the keys cannot tell, and gets the warning too.
+        let response = self.api.respond(&calls::keks()).await?;
+        if response.status().is_success() {
+            let present = self.api.read(&calls::keks(), &response)?;
+            missing.retain(|name| !present.contains(name));
+        }
+        if !missing.is_empty() {
+            self.api.workers.reporter.warn(&format!(
+                "apply copies no keys, and the registry does not show the KEK {}, so producers whose rules name it can fail; \
+                 create it with `registrar keks create`, or copy everything with --keep-ids",
+                registrar_text::name_some(&missing)
+            ));
+        }
+        Ok(())
     }
 
     /// Warns of each inherited option, other than the level BACKWARD, that a subject or context loses by getting its
@@ -324,10 +354,24 @@ impl<'a> FolderApply<'a> {
     /// Looks up the schema in `body` in the subject of `key`, and returns the registry's version with it, if any. It
     /// also records that version's number. A match in another context does not count.
     async fn look_up(&self, key: &VersionKey, body: &Value) -> Result<Option<StoredVersion>, Failure> {
-        let found = self.api.look_up(&key.subject, body).await?;
+        let mut found = self.api.look_up(&key.subject, body).await?;
+        if found.is_none() && body.pointer(VERSION_PROPERTY).is_some() {
+            found = self.look_up_as_latest(&key.subject, body.clone()).await?;
+        }
         let Some(found) = found.filter(|found| found.key().subject == key.subject) else { return Ok(None) };
         self.numbers.borrow_mut().insert(key.clone(), found.version);
         Ok(Some(found.stored))
+    }
+
+    /// Looks for a schema that has its number in its metadata as the subject's latest version. A registry sets that
+    /// property to its own number, which may differ from the folder's.
+    async fn look_up_as_latest(&self, subject: &Subject, mut body: Value) -> Result<Option<NamedVersion>, Failure> {
+        let Some(latest) = self.api.numbers(live_versions(subject)).await?.pop_last() else { return Ok(None) };
+        if let Some(property) = body.pointer_mut(VERSION_PROPERTY) {
+            *property = latest.to_string().into();
+        }
+        let found = self.api.look_up(subject, &body).await?;
+        Ok(found.filter(|found| json!(found.stored.content).pointer(VERSION_PROPERTY).is_some()))
     }
 
     /// Searches the subject's live versions for one with the same text and references, and notes its number. It does so

@@ -66,7 +66,8 @@ impl Push<'_> {
                 scopes.insert(Surroundings::default()).read_scopes(self.client, target.context()).await?;
             }
 
-            let keeps_latest = step.action == Action::Unchanged && !renewed_subjects.contains(&target);
+            let keeps_latest =
+                matches!(step.action, Action::Unchanged | Action::Older) && !renewed_subjects.contains(&target);
             let exposures =
                 self.standing_exposures(step, in_registry, scopes.clone().unwrap_or_default(), keeps_latest)?;
             standing.add(&step.file, &exposures, self.register_command(step).as_ref());

@@ -138,7 +138,10 @@ impl Project {
         for path in section.roots.iter_mut().chain(&mut section.include) {
             *path = real_path(&folder.join(&*path))?;
             if !path.is_dir() {
-                return Err(refused(format!("{} is not a folder", path.display())));
+                return Err(refused(format!(
+                    "{} is not a folder; create it, or remove it from roots and include",
+                    path.display()
+                )));
             }
         }
         let file = file.file_name().map(|name| folder.join(name));

@@ -119,6 +119,12 @@ impl LintExemptions {
 }
 
 impl Settings {
+    /// Returns these settings without the encryption rules that the project has for other files and environments.
+    #[must_use]
+    pub fn without_project_rules(self) -> Self {
+        Self { project_rules: Arc::default(), ..self }
+    }
+
     /// Returns settings that have only the metadata and rules in the request `body` of a registration or of a draft.
     pub fn of_request(body: &Value) -> Self {
         Self {

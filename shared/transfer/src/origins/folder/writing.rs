@@ -65,6 +65,10 @@ pub(crate) fn write(
         _ => {}
     }
 
+    if earlier.is_none() {
+        refuse_likely_mistakes(inventory, root, &existing, only)?;
+    }
+
     let is_selected = |scope: &Subject| only.is_empty() || only.iter().any(|glob| glob.matches(scope));
     let mut others: BTreeSet<_> = existing.iter().filter(|path| is_exported(path)).collect();
     for (scope, entries) in scopes_with_entries(inventory) {
@@ -100,6 +104,36 @@ pub(crate) fn write(
     ];
     let present = kinds.into_iter().filter(|(_, files)| !files.is_empty());
     Ok(present.map(|(what, files)| format!("{what}: {}", listed(&files))).collect())
+}
+
+/// Fails if the export would overwrite files that no export has written, or leave nothing of an earlier one.
+fn refuse_likely_mistakes(
+    inventory: &Inventory,
+    root: &Path,
+    existing: &BTreeSet<PathBuf>,
+    only: &[SubjectGlob],
+) -> Result<(), String> {
+    let has_versions = |folder: &Path| Ok::<_, String>(visible_paths(folder)?.iter().any(|file| is_version(file)));
+    let selected =
+        inventory.scopes().into_iter().filter(|scope| only.is_empty() || only.iter().any(|glob| glob.matches(scope)));
+    for folder in selected.map(|scope| root.join(folder_name(&scope))) {
+        if folder.is_dir() && !is_exported(&folder) && has_versions(&folder)? {
+            return Err(at(&folder)(
+                "no export has written its schemas, so they are not replaced; nothing is written; move them away, or choose another folder",
+            ));
+        }
+    }
+
+    if only.is_empty() && inventory.versions.is_empty() {
+        for folder in existing.iter().filter(|path| is_exported(path)) {
+            if has_versions(folder)? {
+                return Err(at(root)(
+                    "the registry has no schemas, so the earlier export is kept; check the URL, or choose another folder",
+                ));
+            }
+        }
+    }
+    Ok(())
 }
 
 impl Changes {
