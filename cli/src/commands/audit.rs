@@ -70,7 +70,9 @@ impl Audit {
         let is_wanted = |event: &Event| {
             let subject = Subject::parse(&event.subject);
             let fits_pattern = glob.as_ref().is_none_or(|glob| !subject.is_context() && glob.matches(&subject));
-            fits_pattern && selected.contains(&subject) && self.is_of_principal(event)
+            fits_pattern
+                && selected.contains(&subject)
+                && self.principal.as_deref().is_none_or(|name| event.is_by(name))
         };
         let call = access::audit().with_each("subject", subject.as_ref());
         let is_filtered = glob.is_some() || self.terms.is_given() || self.principal.is_some();
@@ -99,12 +101,6 @@ impl Audit {
             note("there may be more events; raise --limit to see them");
         }
         Ok(())
-    }
-
-    fn is_of_principal(&self, event: &Event) -> bool {
-        let is_named =
-            |name: &str| event.principal.strip_suffix(name).is_some_and(|rest| rest.is_empty() || rest.ends_with(':'));
-        self.principal.as_deref().is_none_or(is_named)
     }
 
     /// Reads the pages of `list` in the chosen period until it has as many wanted events as the limit. Also returns

@@ -130,3 +130,10 @@ pub struct AuditEvent<'a> {
     #[serde(default)]
     pub request_id: Text<'a>,
 }
+
+impl AuditEvent<'_> {
+    /// Whether the event's principal has this name, with or without its source, such as `key:`.
+    pub fn is_by(&self, name: &str) -> bool {
+        self.principal.strip_suffix(name).is_some_and(|source| source.is_empty() || source.ends_with(':'))
+    }
+}

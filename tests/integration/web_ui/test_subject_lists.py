@@ -107,9 +107,9 @@ def test_the_next_page_inside_schemas_opens_at_its_table(registry):
 
 def test_a_changed_filter_keeps_the_order_and_the_subject(registry):
     registry.register("a", record("A", "int"))
-    page = Browser(registry.url).send("GET", "/ui/subjects?q=field:f0&sort=versions&descending=true&within=a")
+    page = Browser(registry.url).send("GET", "/ui/subjects?q=field:f0&sort=versions&descending=true")
     fields = next(fields for _, _, fields in page.forms if "q" in fields and "sort" in fields)
-    assert (fields["sort"], fields["descending"], fields["within"]) == ("versions", "true", "a")
+    assert (fields["sort"], fields["descending"]) == ("versions", "true")
 
 
 def test_a_mistyped_topic_leads_and_the_start_of_a_name_ignores_case(registry):

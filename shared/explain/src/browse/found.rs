@@ -79,11 +79,7 @@ impl SchemaSearch<'_> {
     }
 
     /// Searches one subject. Returns `None` if none of its versions matches.
-    pub async fn in_subject<R: Transport>(
-        self,
-        registry: &R,
-        subject: &Subject,
-    ) -> Result<Option<FoundSubject>, R::Error> {
+    async fn in_subject<R: Transport>(self, registry: &R, subject: &Subject) -> Result<Option<FoundSubject>, R::Error> {
         // The prefix also selects longer names, which come after the subject.
         let prefix = format!(":{}:{}", subject.context().as_str(), subject.name());
         let is_other = |found: &FoundVersion<'_>| Subject::parse(&found.subject) != *subject;

@@ -6,7 +6,7 @@ use crate::error::PageError;
 use crate::html::time::millis_of_day;
 use crate::page::Page;
 use registrar_client::calls;
-use registrar_model::{NamePattern, OUTCOMES, Subject};
+use registrar_model::{OUTCOMES, Subject, SubjectGlob};
 
 /// The number of events after which a page reads no further.
 pub(super) const EVENTS: usize = 200;
@@ -16,7 +16,7 @@ const MAX_REQUESTS: usize = 50;
 
 /// Returns the subject or context in the filter, or `None` if that is empty or a pattern.
 pub(super) fn exact_subject(page: &Page<'_>) -> Option<Subject> {
-    page.fields.subject().ok().filter(|subject| !subject.name().ends_with('*'))
+    page.fields.subject().ok().filter(|subject| !subject.name().contains('*'))
 }
 
 /// Reads the next events that match the filters, the newest first. It reads on until it has some, or time is short.
@@ -26,21 +26,18 @@ pub(super) async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError
     let outcome = fields.one_of("outcome", OUTCOMES)?;
     let (since, until) = time_span(page)?;
     let subject = exact_subject(page);
-    let pattern =
-        fields.subject().ok().filter(|_| subject.is_none()).and_then(|named| NamePattern::parse(named.name()));
-    let context =
-        Some(fields.context()).filter(|context| subject.is_none() && (pattern.is_some() || !context.is_default()));
+    let pattern = fields.subject().ok().filter(|_| subject.is_none()).map(|named| SubjectGlob(named.to_string()));
+    let context = Some(fields.context()).filter(|context| fields.given("subject").is_none() && !context.is_default());
 
     let is_selected = |event: &Event| {
         event.time >= since
-            && principal.is_none_or(|name| is_principal(&event.principal, name))
+            && principal.is_none_or(|name| event.is_by(name))
             && outcome.is_none_or(|name| name == event.outcome)
             && context.as_ref().is_none_or(|context| event.subject.context() == context)
-            && pattern
-                .as_ref()
-                .is_none_or(|pattern| !event.subject.is_context() && pattern.matches(event.subject.name()))
+            && pattern.as_ref().is_none_or(|pattern| !event.subject.is_context() && pattern.matches(&event.subject))
     };
-    let limit = if principal.or(outcome).is_some() || context.is_some() { LOOKED_AT } else { EVENTS };
+    let limit =
+        if principal.or(outcome).is_some() || context.is_some() || pattern.is_some() { LOOKED_AT } else { EVENTS };
     let list = calls::access::audit().flag("newestFirst", true).with_each("subject", subject);
     let list = list.with_each("from", until).with("limit", limit);
 
@@ -55,11 +52,6 @@ pub(super) async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError
         }
     }
     Ok(found)
-}
-
-/// Whether `asked` is the name of a principal, with or without its source, such as `key:`.
-fn is_principal(principal: &str, asked: &str) -> bool {
-    principal.strip_suffix(asked).is_some_and(|source| source.is_empty() || source.ends_with(':'))
 }
 
 /// Returns the first millisecond of the events to show, and the last one if there is such a bound.

@@ -27,7 +27,7 @@ const STATES: [(&str, &str); 6] = [
 const OWN_SETTINGS: [(&str, &str); 4] =
     [("", "Own or inherited"), ("any", "Own level or mode"), ("level", "Own level"), ("mode", "Own mode")];
 /// The query parameters that links set, and that stay when the form is sent.
-const KEPT: [&str; 4] = ["group", "within", "sort", "descending"];
+const KEPT: [&str; 3] = ["group", "sort", "descending"];
 const FILTERS: [&str; 7] = ["by", "state", "level", "own", "type", "hideInternal", "older"];
 
 /// Renders the form. `contexts` are the names that its menu of contexts offers.

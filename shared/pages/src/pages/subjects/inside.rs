@@ -4,7 +4,6 @@ use super::query::{INDEXED_LETTERS, ListQuery};
 use super::table::{Hit, MAX_DETAILED, Reason, SubjectTable};
 use crate::error::PageError;
 use crate::html::controls::count_of;
-use crate::html::links;
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_explain::browse::{FoundSubject, ListPart, SchemaSearch, name_sort_key};
@@ -78,9 +77,6 @@ async fn search(page: &Page<'_>, query: &ListQuery<'_>, terms: &str) -> Result<L
         with_deleted: query.with_deleted,
         hides_internal: query.hides_internal,
     };
-    if let Some(subject) = &query.within {
-        return Ok(ListPart { items: Vec::from_iter(search.in_subject(&page.api, subject).await?), next: None });
-    }
 
     let most = if query.needs_all_details() { MAX_DETAILED } else { SUBJECTS };
     let is_enough = |subjects, pages| {
@@ -140,10 +136,7 @@ impl Inside {
     fn total(&self, page: &Page<'_>, query: &ListQuery<'_>) -> Markup {
         let subjects = count_of(self.table.hits.len(), "subject");
         html! {
-            @if let Some(subject) = &query.within {
-                "Only " (links::subject(page, subject)) " was searched · "
-                a href=(query.address.clone().with("within", "")) { "Search all subjects" }
-            } @else if self.is_whole {
+            @if self.is_whole {
                 (subjects) (page.limit_of_permissions())
             } @else {
                 "At least " (subjects) ": this is " @if query.cursor.is_some() { "a later" } @else { "the first" }

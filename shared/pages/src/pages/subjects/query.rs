@@ -5,14 +5,14 @@ use crate::error::PageError;
 use crate::page::Page;
 use registrar_explain::browse::{DetailsFilter, OwnSetting, SortColumn, SubjectState};
 use registrar_formats::search::SearchTerms;
-use registrar_model::{ContextName, Level, SchemaType, Subject};
+use registrar_model::{ContextName, Level, SchemaType};
 use strum::VariantNames;
 
 /// The fewest letters of a prefix for which the search index helps. For a shorter one, every schema would be read.
 pub(super) const INDEXED_LETTERS: usize = 3;
 /// The query parameters that select subjects. The others choose the order and the page.
-const SELECTING: [&str; 12] =
-    ["q", "by", "context", "state", "level", "own", "type", "hideInternal", "older", "group", "within", "scattered"];
+const SELECTING: [&str; 11] =
+    ["q", "by", "context", "state", "level", "own", "type", "hideInternal", "older", "group", "scattered"];
 const STATES: [&str; 5] = ["all", "enabled", "deprecated", "disabled", "deleted"];
 
 /// The column by which the visitor has sorted a list, and in which direction.
@@ -32,8 +32,6 @@ pub(super) struct ListQuery<'a> {
     pub(super) context: Option<ContextName>,
     /// The first segment of the names to list. A search ignores it.
     pub(super) group: Option<&'a str>,
-    /// The only subject whose schemas are searched.
-    pub(super) within: Option<Subject>,
     pub(super) filter: DetailsFilter,
     pub(super) with_deleted: bool,
     pub(super) with_older: bool,
@@ -69,7 +67,6 @@ impl<'a> ListQuery<'a> {
             by: fields.text("by"),
             context: (!fields.means_all_contexts()).then(|| fields.context()),
             group: if text.trim().is_empty() { fields.given("group") } else { None },
-            within: fields.given("within").map(Subject::parse),
             filter,
             with_deleted: state == Some("all") || filter.state == Some(SubjectState::Deleted),
             with_older: fields.flag("older"),
@@ -110,7 +107,7 @@ impl<'a> ListQuery<'a> {
 
     pub(super) fn searches_names(&self) -> bool {
         // With a text, a cursor continues the search inside schemas.
-        let is_about_names = matches!(self.by, "" | "name") && self.within.is_none() && !self.has_negation();
+        let is_about_names = matches!(self.by, "" | "name") && !self.has_negation();
         let continues_inside = self.cursor.is_some() && self.could_search_schemas();
         self.words().is_empty() || !self.has_search || (is_about_names && !continues_inside)
     }
