@@ -88,6 +88,7 @@ def fetch(bench: Bench, path: str) -> float:
 def used_cpu_seconds(bench: Bench) -> float:
     """Returns the CPU seconds of the server and of the commands that have ended."""
     commands = resource.getrusage(resource.RUSAGE_CHILDREN)
+    assert bench.server
     stat = Path(f"/proc/{bench.server.process.pid}/stat")
     ticks = stat.read_text().rpartition(")")[2].split()[11:13] if stat.exists() else []
     return commands.ru_utime + commands.ru_stime + sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
