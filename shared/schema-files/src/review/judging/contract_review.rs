@@ -1,18 +1,64 @@
-//! Adds what a registry knows about a subject to the search for the exposures of its next version.
+//! Reviews what a new version does to the tags and rules of its subject in a registry.
 
 use super::exposures::{RegistryRules, SchemaRules, has_unselected_tag_in};
-use super::subject_check::SubjectCheck;
+use super::hazards::{compare, newly_encrypted};
+use super::subject_check::{Effect, SubjectCheck};
 use crate::files::text::LinkedSchema;
-use crate::review::history::contract::RuledSchema;
-use registrar_client::Failure;
-use registrar_client::view::Rules;
+use crate::review::history::contract::{RuledSchema, effective_rules};
+use crate::review::history::subject_state::StoredVersion;
+use registrar_client::view::{Rules, ScopeConfig};
+use registrar_client::{Failure, RegistryClient};
 use registrar_explain::exposure::{Exposures, Role, Surroundings, find_other_keks};
-use registrar_explain::hazards::{Hazard, HazardKind};
-use registrar_model::{Reference, Subject};
+use registrar_explain::hazards::{Hazard, HazardKind, InheritedRules, find_unfindable, find_version_conflicts};
+use registrar_model::{Reference, SchemaType, Subject};
+use serde_json::json;
+
+/// What a new version does to the tags and rules of a subject.
+pub(crate) struct ContractReview {
+    pub(crate) hazards: Vec<Hazard>,
+    pub(crate) exposures: Exposures,
+    /// The full names of the fields whose encryption begins.
+    pub(crate) newly_encrypted: Vec<String>,
+    /// The data contract rules of the subject's configuration in the registry, and those that the new version would
+    /// get.
+    pub(crate) in_registry: RegistryRules,
+}
 
 impl SubjectCheck<'_> {
+    /// Compares the tags and rules that `new` would get with those of the version before it, and with those that are
+    /// declared. Returns the risks, the exposures, and the newly encrypted fields.
+    pub(super) async fn review_contract(&self, new: &LinkedSchema) -> Result<ContractReview, Failure> {
+        let SubjectCheck { client, state, settings, .. } = self;
+        let subject = &state.asked;
+        let latest = state.latest(client).await?.map(StoredVersion::ruled);
+        let config = state.config.as_ref().map_err(Failure::clone)?;
+        let expected = effective_rules(&settings.complete(json!({})), latest.map(|latest| latest.rules), config)?;
+        let in_registry = RegistryRules { config: config.rules()?, expected, latest: None };
+
+        let ruled = RuledSchema { schema: new, rules: &in_registry.expected };
+        let old = self.neighbourhood.predecessor.as_ref().map(|schema| RuledSchema { schema, ..ruled }).or(latest);
+        let mut hazards = compare(&[subject], old, ruled)?;
+        // The topic of a subject that this very command creates has no keys yet.
+        if state.latest_number().is_none() {
+            hazards.retain(|hazard| hazard.kind != HazardKind::KeyChanged);
+        }
+
+        if new.own.schema_type == SchemaType::Avro {
+            hazards.extend(find_version_conflicts(*client, subject, &new.registered).await?);
+        }
+        if let Some(latest) = latest {
+            let names_version = matches!(self.effect, Effect::AddsNumbered | Effect::Reverts(_));
+            hazards.extend(check_lookups(client, subject, config, latest.rules, ruled, names_version).await?);
+        }
+
+        let mut exposures = Box::pin(self.find_exposures(new, old, &in_registry)).await?;
+        hazards.append(&mut exposures.added);
+        let newly_encrypted = newly_encrypted(latest, ruled)?;
+        Ok(ContractReview { hazards, exposures, newly_encrypted, in_registry })
+    }
+
     /// Returns the exposures of `new`, which follows the version `old`.
-    pub(super) async fn find_exposures(
+    async fn find_exposures(
         &self,
         new: &LinkedSchema,
         old: Option<RuledSchema<'_>>,
@@ -82,4 +128,25 @@ impl SubjectCheck<'_> {
         }
         Ok(surroundings)
     }
+}
+
+/// Returns a warning (`Hazard`) if producers' lookups would stop finding existing versions once `new` is registered. A
+/// lookup inherits the metadata and rules of the latest version, which are `old` until then.
+async fn check_lookups(
+    client: &RegistryClient,
+    subject: &str,
+    config: &ScopeConfig,
+    old: &Rules,
+    new: RuledSchema<'_>,
+    names_version: bool,
+) -> Result<Option<Hazard>, Failure> {
+    if *old == Rules::default() {
+        return Ok(None);
+    }
+    // An invalid schema has a report of its own.
+    let Ok(schema) = new.schema.parsed() else { return Ok(None) };
+    let inherited = |rules| InheritedRules::new(rules, config).map_err(|error| error.to_string());
+    let before = inherited(old)?;
+    let after = inherited(new.rules)?.of_next_version(names_version);
+    Box::pin(find_unfindable(client, &Subject::parse(subject), &before, &after, Some(&schema))).await
 }

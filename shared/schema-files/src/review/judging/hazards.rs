@@ -1,20 +1,13 @@
 //! Gathers the tags and rules of two versions, so that `explain` can look for hazards such as an ended encryption.
 
-use super::exposures::{RegistryRules, SchemaRules};
-use super::subject_check::{Effect, SubjectCheck};
-use crate::files::text::LinkedSchema;
+use super::exposures::SchemaRules;
 use crate::project::config::settings::Settings;
 use crate::review::history::contract::{RuledSchema, effective_rules, rules_of};
-use crate::review::history::subject_state::StoredVersion;
 use crate::review::history::versions::History;
+use registrar_client::Failure;
 use registrar_client::view::{ConfigRules, ScopeConfig};
-use registrar_client::{Failure, RegistryClient};
-use registrar_explain::exposure::{Exposures, Role, Surroundings};
-use registrar_explain::hazards::{
-    Contract, Hazard, HazardKind, InheritedRules, Rules, find_hazards, find_newly_encrypted, find_unfindable,
-    find_version_conflicts,
-};
-use registrar_model::{SchemaType, Subject};
+use registrar_explain::exposure::{Role, Surroundings};
+use registrar_explain::hazards::{Contract, Hazard, HazardKind, Rules, find_hazards, find_newly_encrypted};
 use serde_json::json;
 
 /// Returns the risks in a file's change that a registry would accept, such as a field that is no longer
@@ -68,70 +61,6 @@ fn check_dropped_settings(old: &Rules, new: &Settings) -> Option<Hazard> {
     Some(Hazard::of_schema(HazardKind::RulesUnchecked, message))
 }
 
-/// What a new version does to the tags and rules of a subject.
-pub(crate) struct ContractReview {
-    pub(crate) hazards: Vec<Hazard>,
-    pub(crate) exposures: Exposures,
-    /// The full names of the fields whose encryption begins.
-    pub(crate) newly_encrypted: Vec<String>,
-    /// The data contract rules of the subject's configuration in the registry, and those that the new version would
-    /// get.
-    pub(crate) in_registry: RegistryRules,
-}
-
-/// Compares the tags and rules that `new` would get with those of the version before it, and with those that are
-/// declared. Returns the risks, the exposures, and the newly encrypted fields.
-pub(crate) async fn review_contract(check: &SubjectCheck<'_>, new: &LinkedSchema) -> Result<ContractReview, Failure> {
-    let SubjectCheck { client, state, settings, .. } = check;
-    let subject = &state.asked;
-    let latest = state.latest(client).await?.map(StoredVersion::ruled);
-    let config = state.config.as_ref().map_err(Failure::clone)?;
-    let expected = effective_rules(&settings.complete(json!({})), latest.map(|latest| latest.rules), config)?;
-    let in_registry = RegistryRules { config: config.rules()?, expected, latest: None };
-
-    let ruled = RuledSchema { schema: new, rules: &in_registry.expected };
-    let old = check.neighbourhood.predecessor.as_ref().map(|schema| RuledSchema { schema, ..ruled }).or(latest);
-    let mut hazards = compare(&[subject], old, ruled)?;
-    // The topic of a subject that this very command creates has no keys yet.
-    if state.latest_number().is_none() {
-        hazards.retain(|hazard| hazard.kind != HazardKind::KeyChanged);
-    }
-
-    if new.own.schema_type == SchemaType::Avro {
-        hazards.extend(find_version_conflicts(*client, subject, &new.registered).await?);
-    }
-    if let Some(latest) = latest {
-        let names_version = matches!(check.effect, Effect::AddsNumbered | Effect::Reverts(_));
-        hazards.extend(check_lookups(client, subject, config, latest.rules, ruled, names_version).await?);
-    }
-
-    let mut exposures = Box::pin(check.find_exposures(new, old, &in_registry)).await?;
-    hazards.append(&mut exposures.added);
-    let newly_encrypted = newly_encrypted(latest, ruled)?;
-    Ok(ContractReview { hazards, exposures, newly_encrypted, in_registry })
-}
-
-/// Returns a warning (`Hazard`) if producers' lookups would stop finding existing versions once `new` is registered. A
-/// lookup inherits the metadata and rules of the latest version, which are `old` until then.
-async fn check_lookups(
-    client: &RegistryClient,
-    subject: &str,
-    config: &ScopeConfig,
-    old: &Rules,
-    new: RuledSchema<'_>,
-    names_version: bool,
-) -> Result<Option<Hazard>, Failure> {
-    if *old == Rules::default() {
-        return Ok(None);
-    }
-    // An invalid schema has a report of its own.
-    let Ok(schema) = new.schema.parsed() else { return Ok(None) };
-    let inherited = |rules| InheritedRules::new(rules, config).map_err(|error| error.to_string());
-    let before = inherited(old)?;
-    let after = inherited(new.rules)?.of_next_version(names_version);
-    Box::pin(find_unfindable(client, &Subject::parse(subject), &before, &after, Some(&schema))).await
-}
-
 pub(crate) fn newly_encrypted(old: Option<RuledSchema<'_>>, new: RuledSchema<'_>) -> Result<Vec<String>, Failure> {
     if !new.rules.has_encryption() {
         return Ok(Vec::new());
@@ -142,7 +71,11 @@ pub(crate) fn newly_encrypted(old: Option<RuledSchema<'_>>, new: RuledSchema<'_>
     Ok(find_newly_encrypted(old, Contract::new(&schema, &[]).with_rules(new.rules)))
 }
 
-fn compare(subjects: &[&str], old: Option<RuledSchema<'_>>, new: RuledSchema<'_>) -> Result<Vec<Hazard>, Failure> {
+pub(super) fn compare(
+    subjects: &[&str],
+    old: Option<RuledSchema<'_>>,
+    new: RuledSchema<'_>,
+) -> Result<Vec<Hazard>, Failure> {
     // An invalid schema has a report of its own.
     let Ok(parsed) = new.schema.parsed() else { return Ok(Vec::new()) };
     let new_version = new.schema.version(parsed);

@@ -2,6 +2,7 @@
 
 pub(crate) mod approval;
 mod comparing;
+mod contract_review;
 pub(super) mod exposures;
 pub(crate) mod hazards;
 pub(crate) mod idle_rules;
@@ -11,12 +12,12 @@ pub(crate) mod logical_types;
 mod offline;
 pub(crate) mod opinion;
 pub(super) mod references;
-mod registry_exposures;
 pub(crate) mod request;
 pub(crate) mod review;
 pub(super) mod standing_exposures;
 pub(crate) mod subject_check;
 pub(crate) mod successive;
-pub(super) mod targets;
+mod targets;
 pub(crate) mod undelete;
 mod violations;
+pub(super) mod weakening;

@@ -6,13 +6,12 @@
 use super::approval::{ImportedFiles, ProjectEntries, with_exposed_fields};
 use super::comparing::Comparer;
 use super::exposures::{Neighbourhood, RegistryRules, may_have_tags};
-use super::hazards::review_contract;
 use super::lint::Neighbours;
 use super::opinion::{Opinion, RegistryAnswer, confirm_advice};
 use super::review::Review;
 use super::standing_exposures::StandingExposures;
-use super::targets::weaker_level;
 use super::violations::explain_violations;
+use super::weakening::weaker_level;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use crate::review::history::registered::is_denied_or_missing;
@@ -273,7 +272,7 @@ impl<'a> SubjectCheck<'a> {
             Err(_) => return Ok(()),
         };
 
-        let hazards = match Box::pin(review_contract(self, new)).await {
+        let hazards = match Box::pin(self.review_contract(new)).await {
             Ok(contract) => {
                 outcome.newly_encrypted = contract.newly_encrypted;
                 outcome.rules = Some(contract.in_registry);

@@ -1,24 +1,15 @@
-//! Finds what a registration changes in its subject beside the schema: its level, its references, and the metadata and
+//! Finds what a registration changes in its subject beside the schema: its references, and the metadata and
 //! rules that it had before a delete.
 
 use super::exposures::RegistryRules;
 use super::subject_check::SubjectCheck;
 use crate::files::text::LinkedSchema;
 use crate::project::config::contract::VERSION_PROPERTY;
-use crate::project::config::settings::Settings;
-use crate::review::history::subject_state::SubjectState;
 use registrar_client::Failure;
 use registrar_client::view::{Rules, rule_name};
 use registrar_explain::judge::{Overreach, Problem};
 use registrar_formats::succession::Availability;
 use registrar_model::{Metadata, SchemaType};
-
-/// Returns the problem of a `level` in `settings` that is weaker than the one which guards the subject's versions.
-pub(crate) fn weaker_level(state: &SubjectState, settings: &Settings) -> Option<Problem> {
-    state.latest_number()?;
-    let old = state.own_config().ok()?.checks().level?;
-    Overreach::weaker_level(&state.asked, old, settings.level?, "change `level` in registrar.toml").map(Problem::Target)
-}
 
 /// Returns the parts of `deleted`, in words, that a version with the `expected` metadata and rules lacks. A part that
 /// is `sent` replaces the former one on purpose.
