@@ -117,7 +117,7 @@ async function the_search_takes_an_id_a_guid_and_a_version(person, { ann }) {
     await person.paste('Search', text)
     await person.submit('Search')
     assert.deepEqual(await person.rows('Exact matches'), [['orders-value', 'version 2', `id ${id}`]])
-    assert.doesNotMatch(await person.text(), /No subject matches/)
+    assert.doesNotMatch(await person.text(), /No subject .*matches/)
     assert.deepEqual(await person.texts('.notice'), [])
   }
 }

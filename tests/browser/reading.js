@@ -158,7 +158,7 @@ async function an_id_and_a_guid_are_looked_up(person, { ann }) {
   await lookUp(1, '.staging')
   assert.deepEqual(await person.rows('Versions with this id'), [[':.staging:returns-value', 'version 1']])
   await lookUp(999)
-  await person.sees('No schema has this id')
+  await person.sees('No schema that you may read has this id')
 }
 
 async function the_decoder_reads_hex_and_base64(person, { ann }) {

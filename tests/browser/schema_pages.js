@@ -50,7 +50,7 @@ async function each_named_type_has_a_section_and_the_carried_one_comes_first(per
   assert.equal(await person.page.locator('.index a').count(), 7)
 
   await person.activate(person.find('link', 'Event', '.members'))
-  assert.equal(await person.text('.type:has(:target) h2'), 'message Span.Event')
+  assert.equal(await person.text('.type:target h2'), 'message Span.Event')
   if (person.scripts) await at(person, WIDE, () => inspect(person))
 }
 

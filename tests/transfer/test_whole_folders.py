@@ -52,7 +52,7 @@ def test_only_an_export_that_covers_an_unfinished_one_ends_its_marker(source: Re
 
 
 def test_replace_keeps_files_of_people_and_an_export_that_an_empty_registry_would_erase(source: Registry, target: Registry) -> None:
-    source.register("s", "int")
+    source.register("s", '"int"')
     write("by-hand/s/v1.avsc", '"string"')
     assert "no export has written" in run("export", source, "--folder", "by-hand", "--replace", status=1).notes
     assert [path.read_text() for path in Path("by-hand").glob("*/*")] == ['"string"']
@@ -64,20 +64,21 @@ def test_replace_keeps_files_of_people_and_an_export_that_an_empty_registry_woul
 
 def test_apply_finds_a_reverted_version_under_another_number(source: Registry, target: Registry) -> None:
     for doc, members in (("a", {}), ("b", {}), ("c", {}), ("a", {"version": -1})):
-        source.register("s", record("R") | {"doc": doc}, **members)
-    source.do("DELETE", "/subjects/s/versions/2")
+        source.register("s", json.dumps(json.loads(record("R")) | {"doc": doc}), **members)
+    source.must("DELETE", "/subjects/s/versions/2")
     run("export", source, "--folder", "f")
     for _ in range(2):
         run("apply", target, "f")
-        assert target.get("/subjects/s/versions") == [1, 2, 3]
+        assert target.must("GET", "/subjects/s/versions") == [1, 2, 3]
 
 
 def test_apply_names_the_keks_that_the_registry_lacks(source: Registry, target: Registry) -> None:
     kek = {"name": "shop", "kmsType": "local-kms", "kmsKeyId": "k"}
-    source.do("POST", "/dek-registry/v1/keks", kek)
+    source.register("s", record("R"))
+    source.must("POST", "/dek-registry/v1/keks", kek)
     run("export", source, "--folder", "f")
     assert "the KEK shop" in run("apply", target, "f").notes
-    target.do("POST", "/dek-registry/v1/keks", kek)
+    target.must("POST", "/dek-registry/v1/keks", kek)
     assert "KEK" not in run("apply", target, "f").notes
 
 

@@ -3,7 +3,8 @@
 use super::versions::{Registered, VersionComparer, contract_differences};
 use crate::failure::Failure;
 use crate::subjects::levels::{SubjectLevel, read_levels};
-use registrar_client::{RegistryClient, calls};
+use crate::terminal::Terminal;
+use registrar_client::{RegistryClient, Transport, Workers, calls};
 use registrar_formats::review::Change;
 use registrar_model::{ContextName, Subject, SubjectGlob};
 use registrar_schema_files::registered::is_denied_or_missing;
@@ -12,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The live subjects of one context, or of a whole registry, that the caller may read.
 pub(crate) struct Environment<'a> {
     client: &'a RegistryClient,
+    context: Option<ContextName>,
     /// The subjects by the names under which they are paired. Those have a context only for a whole registry.
     subjects: BTreeMap<String, LiveSubject>,
 }
@@ -86,17 +88,33 @@ impl<'a> Environment<'a> {
                 subject.latest = Some(version);
             }
         }
-        Ok(Self { client, subjects })
+        Ok(Self { client, context: context.cloned(), subjects })
     }
 
     pub(crate) fn is_empty(&self) -> bool {
         self.subjects.is_empty()
     }
 
+    /// Returns the names in `other` that this environment may have, although the caller may not read them here.
+    async fn hidden_namesakes<'o>(&self, other: &'o Self) -> Result<Vec<&'o String>, Failure> {
+        let unlisted = other.subjects.keys().filter(|name| !self.subjects.contains_key(*name));
+        let if_hidden = async |name: &'o String| {
+            let subject =
+                self.context.clone().map_or_else(|| Subject::parse(name), |context| Subject::new(context, name));
+            let response = self.client.respond(&calls::versions(subject)).await?;
+            Ok(matches!(response.status().as_u16(), 401 | 403).then_some(name))
+        };
+        let workers = Workers { count: Workers::USUAL, reporter: &Terminal::Normal };
+        Ok(workers.each("comparing", unlisted, if_hidden).await?.into_iter().flatten().collect())
+    }
+
     /// Compares each subject of this environment with its namesake in `new`.
     pub(crate) async fn changes_to(&self, new: &Self) -> Result<EnvironmentChanges, Failure> {
         let mut comparer = VersionComparer::new(self.client, new.client);
         let names: BTreeSet<_> = self.subjects.keys().chain(new.subjects.keys()).collect();
+        let mut hidden = BTreeSet::from_iter(self.hidden_namesakes(new).await?);
+        hidden.extend(new.hidden_namesakes(self).await?);
+
         let mut differing = Vec::new();
         for &name in &names {
             let difference = match (self.subjects.get(name), new.subjects.get(name)) {
@@ -106,6 +124,10 @@ impl<'a> Environment<'a> {
                         continue;
                     }
                     SubjectDifference::Changed(changes)
+                }
+                _ if hidden.contains(name) => {
+                    let uncompared = vec!["the subject, which you may read on only one side".to_owned()];
+                    SubjectDifference::Changed(SubjectChanges { uncompared, ..SubjectChanges::default() })
                 }
                 (Some(_), None) => SubjectDifference::OnlyOld,
                 (None, _) => SubjectDifference::OnlyNew,

@@ -72,7 +72,13 @@ pub(crate) async fn explain(
     let mut report = SubjectCheck::new(client, &state, review).explain(&schema, Opinion::of(dry_run, None)).await?;
 
     if verdict.is_valid {
-        return Ok((vec![refused.message.clone(), "The registry accepts this schema now.".to_owned()], report));
+        // An import that its sender may not read makes a schema invalid, and the dry run has the caller's permissions.
+        let outcome = if refused.error_code == ErrorCode::InvalidSchema.number() && !refused.references.is_empty() {
+            "The registry accepts this schema now from a caller who may read its imports."
+        } else {
+            "The registry accepts this schema now."
+        };
+        return Ok((vec![refused.message.clone(), outcome.to_owned()], report));
     }
     let forced_verdict = client.extension(lookup.dry_run(true)).await?;
     if !forced_verdict.is_valid {

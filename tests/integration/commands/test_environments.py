@@ -183,6 +183,22 @@ def test_a_key_is_explained_by_its_name(serve, registrar, tmp_path):
     assert explain("pay")["allowed"] and any(reason.startswith(f"The key {first['id']} is allowed.") for reason in explain("pay")["reasons"])
 
 
+def test_what_a_key_may_not_read_is_not_called_missing_or_accepted(serve, registrar, tmp_path):
+    admin, team = (out(registrar("keys", "create", "--data", "data", "--principal", name, "--role", role)).strip()
+                   for name, role in (("admin", "administrator"), ("team", "developer=:.staging:orders-*")))
+    url = serve("--data", tmp_path / "data").url
+    for subject in (":.staging:orders-value", ":.prod:orders-value", ":.staging:money"):
+        Registry(url, {"X-API-Key": admin}).register(subject, record("Money"))
+
+    done = registrar("diff", ":.staging:", ":.prod:", env={"SCHEMA_REGISTRY_URL": url, "REGISTRAR_API_KEY": team})
+    assert "read on only one side" in done.stdout + done.stderr and "only in" not in done.stdout
+
+    order = {"schema": json.dumps(record("Order", "Money")), "references": [reference("Money", "money")]}
+    assert Registry(url, {"X-API-Key": team}).ask("POST", "/subjects/:.staging:orders-new/versions", order)[0] == 422
+    cause = registrar("why", ":.staging:orders-new", env={"SCHEMA_REGISTRY_URL": url, "REGISTRAR_API_KEY": admin}).stdout
+    assert "viewer=:.staging:money" in cause and "accepts this schema now." not in cause
+
+
 def test_only_encode_and_decode_count_as_usage(serve, registrar, tmp_path):
     url = serve(env={"REGISTRAR_USAGE": "true"}).url
     registry = Registry(url)

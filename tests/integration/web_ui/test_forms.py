@@ -183,6 +183,7 @@ def test_what_the_registry_would_refuse_is_not_offered(site):
     registry.do("PUT", "/mode/:.c:", {"mode": "READONLY"})
     assert offers() == (False, False)
     assert browser.open("state?subject=:.c:s&version=9").status == 404
+    assert "read-only mode" in browser.open("delete?subject=:.c:s").text
 
 
 def test_garbled_messages_are_rewritten(site):

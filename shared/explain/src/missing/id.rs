@@ -58,7 +58,10 @@ fn explain_by_highest_id(id: u32, highest: Option<u32>, holder_sentence: Option<
         if holder_sentence.is_none() {
             return "Check that the producer uses the same registry and context.".to_owned();
         }
-        return join_sentences(format!("The id {id} may have been deleted permanently here."), holder_sentence);
+        return join_sentences(
+            format!("The id {id} may have been deleted permanently here, or be of a subject that you may not read."),
+            holder_sentence,
+        );
     };
 
     if id <= highest {

@@ -125,7 +125,7 @@ impl HttpService {
         {
             request.message = format!(
                 "The schema refers to {hidden}, which this principal may not read, so the reference counts as missing. \
-                 It needs the permission readSubject there, as by the role viewer."
+                 It needs the permission readSubject there, as by the grant viewer={hidden}."
             );
         }
         operation.clone_into(&mut request.operation);

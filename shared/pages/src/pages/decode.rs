@@ -118,7 +118,10 @@ async fn decode_message(page: &Page<'_>) -> Result<Markup, PageError> {
     let with_origin = |error: PageError| {
         let sentences =
             [Some(origin.sentence()), ambiguity.clone()].into_iter().flatten().collect::<Vec<_>>().join(" ");
-        PageError { message: format!("{}. {sentences}", error.message), ..error }
+        PageError {
+            message: format!("{}{} {sentences}", error.message, if error.message.ends_with('?') { "" } else { "." }),
+            ..error
+        }
     };
 
     let codec = page.api.codec(&context, &content).await?;

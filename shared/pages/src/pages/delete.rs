@@ -31,6 +31,12 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         page.require_permission(Action::DeletePermanently, subject)?;
     }
 
+    if summary.is_read_only() {
+        return Err(PageError::unfit(format!(
+            "Subject {subject} is in read-only mode, so nothing of it can be deleted."
+        )));
+    }
+
     let title = if is_permanent { "Delete permanently" } else { "Soft-delete" };
     let subject_page = page.to_subject(subject);
     let recent_use = super::usage::warning(page, subject, version).await?;
@@ -140,7 +146,7 @@ fn in_doubt(error: PageError) -> PageError {
 async fn delete(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let version = page.fields.number::<u32>("version")?;
-    if page.fields.text("confirmation").trim() != subject.to_string().trim() {
+    if page.fields.text("confirmation") != subject.to_string() {
         return Err(PageError::invalid("Nothing was deleted: what you have typed is not the name of the subject."));
     }
     let is_permanent = page.fields.flag("permanent");

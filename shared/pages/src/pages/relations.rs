@@ -13,7 +13,7 @@ use crate::html::{command, cut, links};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_client::calls;
-use registrar_explain::browse::{ImportingSubject, by_subject, importers_call, read_list};
+use registrar_explain::browse::{ImportingSubject, by_subject, importers_call, name_sort_key, read_list};
 use registrar_model::Subject;
 use serde_json::json;
 
@@ -36,8 +36,9 @@ pub(crate) async fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersio
     }
 
     let here = page.to_version(subject, stored.version).with("view", "references");
-    let referrers =
+    let mut referrers =
         by_subject(all_importers.items.iter().filter(|importer| importer.imported_version == stored.version));
+    referrers.sort_by_cached_key(|referrer| name_sort_key(&referrer.subject));
     Ok(html! {
         (importers::section(page, summary, &all_importers, &here).await?)
         h2 { "References" }
@@ -71,7 +72,9 @@ fn referrers_table(
         return Ok(html! { p { "No live schema that you may read refers to this version." } });
     }
 
-    let list_page = PageOfList::read(page, "referrers", referrers.len(), importers::ROWS)?;
+    let key = |referrer: &ImportingSubject| name_sort_key(&referrer.subject);
+    let follows = |referrer: &ImportingSubject, other: &str| key(referrer).as_str() > other;
+    let list_page = PageOfList::read_sorted(page, "referrers", referrers, importers::ROWS, key, follows)?;
     let shown = list_page.of(referrers);
     let row = |one: &ImportingSubject| {
         [links::subject(page, &one.subject), links::version_ranges(page, &one.subject, &one.versions)]

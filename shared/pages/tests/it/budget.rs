@@ -32,7 +32,7 @@ async fn two_letters_in_the_search_box_read_no_schemas() {
         site.at.meter.take();
         let page = words(browser.get("subjects?q=em").await.body());
         assert!(page.contains("emails") && page.contains("add a star"), "{page}");
-        assert!(browser.get("subjects?q=em&by=field").await.body().contains("No subject matches"));
+        assert!(browser.get("subjects?q=em&by=field").await.body().contains("No subject that you may read matches"));
         calls.push(site.at.meter.take().total_calls());
     }
     assert!(calls[1] <= calls[0], "{calls:?}");

@@ -103,7 +103,7 @@ async fn import_mode_deletes_nothing(table: TestTable) {
     let site = Site::new(table).await;
     site.register("a", "int").await;
     site.done("DELETE /subjects/a", NONE).await;
-    assert_eq!(site.signed_in(&["operator"]).await.post("mode", &[("mode", "IMPORT")]).await.status(), 303);
+    assert_eq!(site.signed_in(&["operator"]).await.post("settings", &[("mode", "IMPORT")]).await.status(), 303);
     assert_eq!(site.done("GET /subjects?deleted=true", NONE).await, json!(["a"]));
 }
 

@@ -129,9 +129,9 @@ async fn a_change_needs_its_origin_and_the_token_of_its_session(table: TestTable
                 "{origins:?} {token}"
             );
         }
-        let refused = cookieless.post("mode", &[("mode", "READONLY")]).await;
+        let refused = cookieless.post("settings", &[("mode", "READONLY")]).await;
         assert_eq!((refused.status().as_u16(), header(&refused, "set-cookie")), (403, ""));
-        assert_eq!(browser.get(&format!("mode?{}", body(&own))).await.status(), 404);
+        assert_eq!(browser.get(&format!("settings?{}", body(&own))).await.status(), 200);
         assert_eq!(closed.done("GET /mode", NONE).await["mode"], "READWRITE");
         assert_eq!(browser.post("mode", &[("mode", "READONLY")]).await.status(), 303);
         assert_eq!(closed.done("DELETE /mode", NONE).await["mode"], "READONLY");

@@ -210,7 +210,7 @@ async fn other_principals(call: &Call) -> Result<Vec<AskedPrincipal>, RequestErr
         return Ok(vec![AskedPrincipal::of_key(key)?]);
     }
 
-    let invalid = "'principal' and each 'group' begin with the same source, such as jwt:";
+    let invalid = "'principal' and each 'group' begin with the same source, as in key:ci or jwt:corp:ann";
     let principal = named_principal(&call.query.text(&PRINCIPAL), call.query.all(&GROUP))
         .ok_or_else(|| RequestError::BadRequest(invalid.to_owned()))?;
     if principal.method() != AuthMethod::Key {
