@@ -133,7 +133,7 @@ async fn a_change_needs_its_origin_and_the_token_of_its_session(table: TestTable
         assert_eq!((refused.status().as_u16(), header(&refused, "set-cookie")), (403, ""));
         assert_eq!(browser.get(&format!("settings?{}", body(&own))).await.status(), 200);
         assert_eq!(closed.done("GET /mode", NONE).await["mode"], "READWRITE");
-        assert_eq!(browser.post("mode", &[("mode", "READONLY")]).await.status(), 303);
+        assert_eq!(browser.post("settings", &[("mode", "READONLY")]).await.status(), 303);
         assert_eq!(closed.done("DELETE /mode", NONE).await["mode"], "READONLY");
     }
 }
