@@ -76,8 +76,11 @@ impl Registry {
         if pending.force && !pending.by_permitted_writer {
             self.require_permission(Action::RegisterUnchecked, Resource::Subject(subject))?;
         }
-        let options =
-            RegisterOptions { force: options.force || pending.force, allow_plain: pending.allow_plain, ..options };
+        let options = RegisterOptions {
+            force: options.force || pending.force,
+            allow_plain: options.allow_plain || pending.allow_plain,
+            ..options
+        };
         Self { pending: Some(pending.into()), ..self.clone() }.validate(subject, request, options).await
     }
 

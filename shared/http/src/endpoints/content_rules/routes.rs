@@ -6,7 +6,7 @@ use super::validation::show_validation;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::{pending, schema_request};
 use crate::protocol::context_prefix::BadContext;
-use crate::protocol::parameters::{FORCE_REGISTER, NORMALIZE, Parameter};
+use crate::protocol::parameters::{ALLOW_PLAIN, FORCE_REGISTER, NORMALIZE, Parameter};
 use crate::protocol::read::BodyError;
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named, Text};
@@ -199,7 +199,7 @@ pub(crate) static VALIDATE: Route = Route::post(
     "Only in registrar. It takes the steps of a registration and writes nothing: parsing, content rules, \
      references, compatibility. It does not ask whether the caller has `registerSchema`.",
 )
-.query(&[&NORMALIZE, &FORCE_REGISTER])
+.query(&[&NORMALIZE, &FORCE_REGISTER, &ALLOW_PLAIN])
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE);
 
 async fn validate(call: Call) -> HandlerResult {
@@ -209,7 +209,8 @@ async fn validate(call: Call) -> HandlerResult {
     })?;
     let normalize = call.query.flag(&NORMALIZE);
     let force = call.query.flag(&FORCE_REGISTER);
-    let options = RegisterOptions { normalize, force, ..RegisterOptions::default() };
+    let allow_plain = call.query.flag(&ALLOW_PLAIN);
+    let options = RegisterOptions { normalize, force, allow_plain, ..RegisterOptions::default() };
     let used_pending = pending.is_some().then_some(true);
     let pending = pending.unwrap_or_default();
     let compares = !force && !pending.force;
