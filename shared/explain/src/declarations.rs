@@ -112,14 +112,19 @@ impl<'a> Declarations<'a> {
             .find_map(|word| position(word).or_else(|| position(word.rsplit('.').next()?)))
     }
 
+    /// Returns the index of the token that an `error` names, without using its line or pointer.
+    pub fn named_by(&self, error: &SchemaError) -> Option<usize> {
+        match error.default_of() {
+            Some((record, field)) => self.find(record, Some(field), "default"),
+            None => self.quoted_in(error.message()),
+        }
+    }
+
     /// Returns the number of the line, counted from 1, at which the parser's `error` lies. If the error has no
     /// position, the line is guessed from a name in its message. Returns `None` if that fails too.
     pub fn line_of_fault(&self, error: &SchemaError) -> Option<usize> {
-        let token = || {
-            error
-                .pointer()
-                .map_or_else(|| self.quoted_in(error.message()), |pointer| self.tokens_along_pointer(pointer).pop())
-        };
+        let token =
+            || error.pointer().map_or_else(|| self.named_by(error), |pointer| self.tokens_along_pointer(pointer).pop());
         error.line().or_else(|| Some(self.line(token()?)))
     }
 

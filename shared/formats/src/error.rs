@@ -21,6 +21,8 @@ struct Origin {
     documents: Vec<String>,
     line: Option<usize>,
     pointer: Option<String>,
+    /// The full name of an Avro record, and the name of its field whose default is wrong.
+    default_of: Option<(String, String)>,
 }
 
 impl SchemaError {
@@ -54,6 +56,11 @@ impl SchemaError {
         self
     }
 
+    pub(crate) fn in_default_of(mut self, record: &str, field: &str) -> Self {
+        self.origin.get_or_insert_default().default_of = Some((record.to_owned(), field.to_owned()));
+        self
+    }
+
     pub(crate) fn prefixed(self, prefix: &str) -> Self {
         Self { message: format!("{prefix}{}", self.message).into(), ..self }
     }
@@ -66,6 +73,13 @@ impl SchemaError {
     /// Returns the JSON pointer of the wrong value in the schema's own text, if that is known.
     pub fn pointer(&self) -> Option<&str> {
         self.origin.as_ref()?.pointer.as_deref()
+    }
+
+    /// Returns the full name of the Avro record and the name of the field, if the error lies in a field's default.
+    #[doc(hidden)]
+    pub fn default_of(&self) -> Option<(&str, &str)> {
+        let (record, field) = self.origin.as_ref()?.default_of.as_ref()?;
+        Some((record, field))
     }
 
     pub(crate) fn is_remote_reference(&self) -> bool {

@@ -34,6 +34,25 @@ def test_a_logical_type_that_is_nearly_a_known_one_gets_a_warning(online, tmp_pa
         assert said(online(*command)).count("did you mean timestamp-millis?") == 1
 
 
+WRONG_DEFAULTS = {
+    "avdl": """@namespace("desk") protocol Desk {
+        record Owner { union { null, string } labels = null; }
+        record Ticket { Owner owner;
+            array<string> labels = null;
+        } }""",
+    "avsc": """{"type": "record", "name": "Ticket", "namespace": "desk", "fields": [
+        {"name": "owner", "type": {"type": "record", "name": "Owner", "fields": [{"name": "labels", "type": ["null", "string"], "default": null}]}},
+        {"name": "labels", "type": {"type": "array", "items": "string"},
+         "default": null}]}""",
+}
+
+
+@pytest.mark.parametrize("extension", WRONG_DEFAULTS)
+def test_a_wrong_default_is_shown_at_its_own_line(registrar, tmp_path, extension):
+    write(tmp_path, {f"ticket.{extension}": WRONG_DEFAULTS[extension]})
+    assert f"ticket.{extension}:4: " in said(registrar("lint", f"ticket.{extension}"), 3)
+
+
 @pytest.mark.parametrize("extension", ["avdl", "avpr"])
 def test_numbered_files_with_several_types_can_be_pushed_after_init(online, tmp_path, extension):
     for version, symbols in ("1.0.0", ["LOW"]), ("1.1.0", ["LOW", "HIGH"]):

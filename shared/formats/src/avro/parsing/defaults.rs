@@ -37,12 +37,13 @@ pub(crate) fn check(graph: &Graph, first: usize, root: Option<NodeId>) -> Result
             let Some(default) = &field.default else {
                 continue;
             };
-            if !checker.fits(field.schema, default)? {
+            let placed = |error: SchemaError| error.in_default_of(record.named.name.full(), &field.name);
+            if !checker.fits(field.schema, default).map_err(placed)? {
                 let shown = shorten(&default.root().to_text(KeyOrder::Kept));
                 let schema = shorten(&text::print(graph, field.schema, []));
                 let record = record.named.name.full();
                 let what = format!("Invalid default for field {}: {shown} not a {schema} (in {record})", field.name);
-                return Err(SchemaError::new(what));
+                return Err(placed(SchemaError::new(what)));
             }
         }
     }

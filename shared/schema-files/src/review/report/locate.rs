@@ -77,7 +77,7 @@ pub(crate) fn place_of_fault(schema: &SchemaText, fault: &InvalidText) -> Option
         }
         InvalidText::Schema(error) => match error.pointer() {
             Some(pointer) if source.yaml.is_some() => source.place(source.parts.tokens_along_pointer(pointer).pop()),
-            _ => source.place(source.parts.quoted_in(error.message())),
+            _ => source.place(source.parts.named_by(error)),
         },
         InvalidText::Import { .. } | InvalidText::Whole(_) => source.place(source.parts.quoted_in(&fault.to_string())),
     })
