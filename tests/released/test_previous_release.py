@@ -2,21 +2,19 @@
 
 They run at their usual size, since this tree has their long forms too.
 """
-import shutil
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
 
+from released.last import LAST_RELEASE
 from runner import processes
 from runner.checkout import has_git
-from runner.places import ROOT, TARGET, VENV
+from runner.places import ROOT
 
 pytestmark = [pytest.mark.long, pytest.mark.needs("git-checkout", "curl", "helm", "python-install")]
-LAST_RELEASE = "8aaf0e44"
 NO_TEST_SELECTED = 5
 
 
@@ -39,18 +37,6 @@ def surprises(failed, expected):
 
     unexpected = [f"{test} fails" for test in failed if not any(is_named(test, name) for name in expected)]
     return unexpected + [f"{name} was to fail" for name in expected if not any(is_named(test, name) for test in failed)]
-
-
-@pytest.fixture(scope="session")
-def checkout(tmp_path_factory):
-    """The tree of the release, with the tools that this tree has installed."""
-    folder = tmp_path_factory.mktemp("release")
-    with tempfile.NamedTemporaryFile(suffix=".tar") as archive:
-        subprocess.run(["git", "archive", "--output", archive.name, LAST_RELEASE], cwd=ROOT, check=True)
-        shutil.unpack_archive(archive.name, folder)
-    (folder / "tests/.venv").symlink_to(VENV)
-    (folder / "target").symlink_to(TARGET)
-    return folder
 
 
 @pytest.mark.parametrize("file", released_files())
