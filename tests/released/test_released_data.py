@@ -18,6 +18,9 @@ VARIES_AFTER_IMPORT = VARIES | {"maxId", "ts", "since", "createTs", "updateTs"}
 # Wrong responses of a release, with the right ones. Each has its line in the changelog.
 CORRECTIONS = {
     "GET /contexts/.staging/schemas/ids/1?subject=orders": {"status": 200, "body": {"schema": '"long"'}},
+    "GET /x/explain?action=deleteSubject&resource=orders-value&principal=key:ci": {"status": 200, "body": {
+        "principal": "key:ci", "groups": ["key:shop"], "roles": ["developer=orders-*", "viewer"], "allowed": False,
+        "reasons": ["The role developer=orders-* permits it.", "The policy table/policy0 forbids it."]}},
 }
 
 
