@@ -7,6 +7,7 @@ makes more calls than its bound, or if `docs/reference/cost.md` has another tabl
 It also prints the CPU seconds of each answer in the server and the command together, its time as a multiple of that at the first
 size, and the server's memory. On Linux only, the seconds include the server's.
 """
+import math
 import os
 import re
 import resource
@@ -25,6 +26,7 @@ from serve.process import binary, clean_env
 
 PAGE = ROOT / "docs/reference/cost.md"
 TABLE = re.compile(r"(?<=<!-- tests/bench/company.py writes this table. -->\n)(\|.*\n)*")
+ROW = re.compile(r"^\| (.+) \| ([\d,]+) \| ([\d,]+) \|$", re.MULTILINE)
 BOUNDED_SIZE = 3000
 TIMED_ROUNDS = 3
 MONEY = "com.brightwick.common.Money"
@@ -126,6 +128,17 @@ def rounded(number: float) -> str:
     return f"{float(f'{number:.2g}'):,.0f}"
 
 
+def is_documented(costs: list[tuple[int, float]]) -> bool:
+    """Returns whether the page has these figures within a tenth. Concurrent requests share a cache, so the calls vary between runs."""
+    rows = ROW.findall(PAGE.read_text().partition("company.py writes this table")[2].partition("\n\n")[0])
+    if [name for name, *_ in rows] != [request.name for request in REQUESTS]:
+        return False
+
+    shown = [float(figure.replace(",", "")) for _, *figures in rows for figure in figures]
+    measured = [figure for cost in costs for figure in cost]
+    return all(math.isclose(*pair, rel_tol=0.1) for pair in zip(shown, measured, strict=True))
+
+
 def check_bounds(costs: list[tuple[int, float]]) -> None:
     over = [f"{request.name}: {made} calls, not {request.most_calls}" for request, (made, _) in zip(REQUESTS, costs, strict=True)
             if not 0 < made <= request.most_calls]
@@ -133,10 +146,10 @@ def check_bounds(costs: list[tuple[int, float]]) -> None:
         sys.exit("\n".join(over))
 
     rows = [f"| {request.name} | {rounded(made)} | {rounded(units)} |\n" for request, (made, units) in zip(REQUESTS, costs, strict=True)]
-    page = TABLE.sub("| request or command | calls of the table | read units |\n| --- | ---: | ---: |\n" + "".join(rows), PAGE.read_text(), count=1)
+    head = "| request or command | calls of the table | read units |\n| --- | ---: | ---: |\n"
     if os.environ.get("REGISTRAR_WRITE_COST"):
-        PAGE.write_text(page)
-    elif page != PAGE.read_text():
+        PAGE.write_text(TABLE.sub(head + "".join(rows), PAGE.read_text(), count=1))
+    elif not is_documented(costs):
         sys.exit("docs/reference/cost.md has other figures; REGISTRAR_WRITE_COST=1 tests/run bench writes these")
 
 

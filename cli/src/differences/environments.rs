@@ -4,11 +4,15 @@ use super::versions::{Registered, VersionComparer, contract_differences};
 use crate::failure::Failure;
 use crate::subjects::levels::{SubjectLevel, read_levels};
 use crate::terminal::Terminal;
+use registrar_client::coverage::SettingCoverage;
 use registrar_client::{RegistryClient, Transport, Workers, calls};
 use registrar_formats::review::Change;
 use registrar_model::{ContextName, Subject, SubjectGlob};
 use registrar_schema_files::registered::is_denied_or_missing;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The number of subjects up to which a request for each is cheaper than a scan of the registry's table.
+const FEW_SUBJECTS: usize = 100;
 
 /// The live subjects of one context, or of a whole registry, that the caller may read.
 pub(crate) struct Environment<'a> {
@@ -95,9 +99,20 @@ impl<'a> Environment<'a> {
         self.subjects.is_empty()
     }
 
+    /// Returns whether the registry confirms that the caller may read every subject here. Another product cannot.
+    async fn is_known_to_hide_nothing(&self) -> bool {
+        let context = self.context.clone().unwrap_or_else(ContextName::global);
+        let coverage = SettingCoverage::read(self.client, &context, usize::MAX).await;
+        coverage.is_ok_and(|coverage| coverage.is_complete && !coverage.has_hidden)
+    }
+
     /// Returns the names in `other` that this environment may have, although the caller may not read them here.
     async fn hidden_namesakes<'o>(&self, other: &'o Self) -> Result<Vec<&'o String>, Failure> {
-        let unlisted = other.subjects.keys().filter(|name| !self.subjects.contains_key(*name));
+        let unlisted: Vec<_> = other.subjects.keys().filter(|name| !self.subjects.contains_key(*name)).collect();
+        if unlisted.len() > FEW_SUBJECTS && self.is_known_to_hide_nothing().await {
+            return Ok(Vec::new());
+        }
+
         let if_hidden = async |name: &'o String| {
             let subject =
                 self.context.clone().map_or_else(|| Subject::parse(name), |context| Subject::new(context, name));

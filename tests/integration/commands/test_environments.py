@@ -183,6 +183,19 @@ def test_a_key_is_explained_by_its_name(serve, registrar, tmp_path):
     assert explain("pay")["allowed"] and any(reason.startswith(f"The key {first['id']} is allowed.") for reason in explain("pay")["reasons"])
 
 
+@pytest.mark.parametrize("contexts", [(":.staging:", ":.prod:"), (":.prod:", ":.staging:")])
+def test_many_subjects_of_one_side_are_told_from_a_hidden_one(serve, registrar, tmp_path, contexts):
+    admin, team = (out(registrar("keys", "create", "--data", "data", "--principal", name, *roles)).strip() for name, roles in (
+        ("admin", ["--role", "administrator"]), ("team", ["--role", "viewer=:.staging:*", "--role", "viewer=:.prod:many-*"])))
+    url = serve("--data", tmp_path / "data").url
+    for subject in [":.staging:secret", ":.prod:secret", ":.prod:many-0", *(f":.staging:many-{number}" for number in range(120))]:
+        Registry(url, {"X-API-Key": admin}).register(subject, record("Money"))
+
+    for key, hidden in (admin, 0), (team, 1):
+        done = registrar("diff", *contexts, env={"SCHEMA_REGISTRY_URL": url, "REGISTRAR_API_KEY": key})
+        assert "many-119" in done.stdout and (done.stdout + done.stderr).count("read on only one side") == hidden
+
+
 def test_what_a_key_may_not_read_is_not_called_missing_or_accepted(serve, registrar, tmp_path):
     admin, team = (out(registrar("keys", "create", "--data", "data", "--principal", name, "--role", role)).strip()
                    for name, role in (("admin", "administrator"), ("team", "developer=:.staging:orders-*")))
