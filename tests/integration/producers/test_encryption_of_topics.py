@@ -216,12 +216,12 @@ def test_a_rule_of_the_project_with_a_misspelt_type_gets_a_warning(online, tmp_p
 
 def save_settings(url, scope, **values):
     browser = Browser(url)
-    _, action, fields = next(form for form in browser.send("GET", f"/ui/settings?scope={scope}").forms if "defaultRuleSet" in form[2])
-    page = browser.send("POST", action, fields | values)
+    save = next(button for button in browser.open(f"settings?scope={scope}").buttons if "defaultRuleSet" in button.fields)
+    page = browser.send("POST", save.action, save.fields | values)
     # A page that asks for a confirmation repeats the form.
     for approval in re.findall(r'name="accept" value="([0-9a-f_]+)"', page.html):
-        _, action, fields = next(form for form in page.forms if "defaultRuleSet" in form[2])
-        browser.send("POST", action, fields | {"accept": approval})
+        save = next(button for button in page.buttons if "defaultRuleSet" in button.fields)
+        browser.submit(save, accept=approval)
     return page.html
 
 

@@ -75,8 +75,8 @@ class Hotel:
     def form(self, address, action, fields, approval=None):
         """Posts a form of the page at `address`, and returns the approval that its answer offers, if any."""
         browser = Browser(self.run.url)
-        _, own_action, untouched = next(form for form in browser.send("GET", address).forms if form[0] == "POST" and action in form[1])
-        page = browser.send("POST", own_action, untouched | fields | ({"accept": approval} if approval else {})).html
+        button = next(one for one in browser.send("GET", address).buttons if one.method == "POST" and action in one.action)
+        page = browser.send("POST", button.action, button.fields | fields | ({"accept": approval} if approval else {})).html
         offered = re.search(r'name="accept" value="([0-9a-f_]+)"', page)
         return offered and offered[1]
 
