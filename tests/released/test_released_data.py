@@ -5,16 +5,13 @@ import pytest
 
 from released import archive, contents
 from released.archive import Recorder, shortened
+from released.comparing import VARIES, VARIES_AFTER_IMPORT, differences
 
 RELEASES = sorted(path.name.removesuffix(".tar.xz") for path in archive.FOLDER.glob("*.tar.xz"))
 SINCE_0_3 = [release for release in RELEASES if release not in archive.BEFORE_0_3]
 LATEST = max((release for release in RELEASES if "." in release), key=lambda version: [int(part) for part in version.split(".")])
 # A table loads slowly, so only a long run has those of the other releases.
 ONE_OF_EACH_LAYOUT = {"7d27e7c", "f71c3dc", "0.3.0", LATEST}
-# The last use of a key and the time of the counts change by reading. An import gives new times, and new guids to associations.
-VARIES = {"lastUsed", "asOf"}
-# An import of a file also leaves a gap above its highest id.
-VARIES_AFTER_IMPORT = VARIES | {"maxId", "ts", "since", "createTs", "updateTs"}
 # Wrong responses of a release, with the right ones. Each has its line in the changelog.
 CORRECTIONS = {
     "GET /contexts/.staging/schemas/ids/1?subject=orders": {"status": 200, "body": {"schema": '"long"'}},
@@ -22,18 +19,6 @@ CORRECTIONS = {
         "principal": "key:ci", "groups": ["key:shop"], "roles": ["developer=orders-*", "viewer"], "allowed": False,
         "reasons": ["The role developer=orders-* permits it.", "The policy table/policy0 forbids it."]}},
 }
-
-
-def differences(old, new, varies, place=""):
-    """The places where `new` lacks something of `old`. It may have further members."""
-    if isinstance(old, dict) and isinstance(new, dict):
-        for name in old.keys() - varies:
-            yield from differences(old[name], new.get(name, "<absent>"), varies, f"{place}/{name}")
-    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
-        for at, pair in enumerate(zip(old, new, strict=True)):
-            yield from differences(*pair, varies, f"{place}/{at}")
-    elif (type(old), old) != (type(new), new):
-        yield f"{place}: {old!r:.200} has become {new!r:.200}"
 
 
 def assert_answers_as_recorded(url, record, varies=VARIES):

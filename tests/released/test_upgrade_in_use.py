@@ -12,8 +12,8 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 
 from released import contents
 from released.archive import Recorder
+from released.comparing import VARIES, differences
 from released.entries import FILE as CHANGES
-from released.test_released_data import VARIES, differences
 from serve.ports import reserved_address
 from serve.process import binary, clean_env
 from support.approving import STEPS, Project, entries
