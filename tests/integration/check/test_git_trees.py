@@ -145,10 +145,28 @@ def test_init_keeps_the_subjects_of_an_earlier_push(online, tmp_path, files, pat
     said(online("push", *paths))
     assert "warning" not in said(online("init"))
     assert roots in (tmp_path / TOML).read_text().splitlines()
-    if paths:
-        assert "NO_ROOTS" in said(online("push", *paths), 3)
-        write(tmp_path, {TOML: (tmp_path / TOML).read_text().replace(roots, f"roots = {json.dumps(paths)}")})
     assert "changes: 0," in said(online("push", *paths))
+
+
+def test_a_subject_of_an_earlier_push_changes_only_under_roots(online, tmp_path):
+    write(tmp_path, {"one/a.json": '{"type": "integer"}', "two/b.json": '{"type": "string"}'})
+    said(online("push", "one", "two"))
+    said(online("init"))
+    assert "name the command's folders under `roots`" in said(online("push", "one", "two"))
+
+    write(tmp_path, {"one/a.json": '{"type": "number"}'})
+    assert "NO_ROOTS" in said(online("push", "one", "two"), 3)
+    write(tmp_path, {TOML: (tmp_path / TOML).read_text().replace('# roots = ["."]', 'roots = ["one", "two"]')})
+    assert "changes: 1," in said(online("push", "one", "two"))
+    assert online("subjects").stdout.split() == ["a.json", "b.json"]
+
+
+def test_a_push_of_a_subfolder_leaves_the_subject_of_a_namesake_alone(online, tmp_path):
+    write(tmp_path, {"a.json": '{"type": "integer"}', TOML: ""})
+    said(online("push"))
+    write(tmp_path, {"sub/a.json": '{"type": "number"}'})
+    assert "NO_ROOTS" in said(online("push", "sub"), 3)
+    assert "integer" in online("get", "a.json").stdout
 
 
 @pytest.mark.parametrize("files, text", [

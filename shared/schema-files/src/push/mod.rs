@@ -5,6 +5,7 @@
 mod context_move;
 mod defaults;
 mod dry_run;
+mod earlier_names;
 mod encryption;
 mod explicit_references;
 mod judging;

@@ -15,6 +15,7 @@ impl Push<'_> {
     /// Compares the files with the registry, and returns what to do for each schema and subject, imports first. It
     /// writes nothing, and leaves the compatibility checks to [`Self::dry_run`].
     pub async fn plan(&mut self) -> Result<Plan, PlanError> {
+        self.keep_earlier_names().await?;
         self.graph.refuse_shared_subjects();
 
         let mut steps = Vec::new();
