@@ -58,7 +58,7 @@ def unpacked(release, name, tmp_path):
 
 
 def test_each_release_has_its_archive():
-    assert {*archive.BEFORE_0_6, "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"} <= set(RELEASES)
+    assert {*archive.BEFORE_0_6, "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"} <= set(RELEASES)
 
 
 @pytest.mark.parametrize("release", RELEASES)
