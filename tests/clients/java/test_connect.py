@@ -114,7 +114,8 @@ def test_a_snapshot_a_new_column_and_a_refused_change(broker, registry, database
     assert Http(url).get(f"/subjects/{TOPIC}-value/versions", headers=headers).json == [1, 2]
 
 
-def test_the_commands_of_why_unblock_a_connector_that_the_preset_has_stopped(broker, database, tmp_path):
+@pytest.mark.parametrize(("prefix", "preset", "error_code"), [("kiosk", None, 409), ("till", "evolution-lint", 42261)])
+def test_the_commands_of_why_unblock_a_stopped_connector(broker, database, tmp_path, prefix, preset, error_code):
     rest, sink = f"http://{reserved_address()}", tmp_path / "sink.txt"
     as_json = {"Accept": "application/json", "Content-Type": "application/json"}
     sink.touch()
@@ -126,10 +127,14 @@ def test_the_commands_of_why_unblock_a_connector_that_the_preset_has_stopped(bro
             env = {"PATH": f"{tmp_path}:{os.defpath}", "SCHEMA_REGISTRY_URL": url, "SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO": user_info}
             return output("sh", "-c", command, cwd=tmp_path, env=env).decode()
 
-        shell("registrar rules add --preset evolution-lint --subject '*-value'")
+        def failure():
+            return Http(rest).get("/connectors/source/status", headers=as_json).json["tasks"][0].get("trace", "")
+
+        if preset:
+            shell(f"registrar rules add --preset {preset} --subject '*-value'")
         developer = ":".join(shell("registrar keys create --principal connect --role developer").strip().split("_")[1:])
         files = properties(broker, (url, developer), database, rest, sink)
-        files = {name: text.replace("=shop", "=till").replace("name=sink", "name=till") for name, text in files.items()}
+        files = {name: text.replace("=shop", f"={prefix}").replace("name=sink", f"name={prefix}") for name, text in files.items()}
         with worker(tmp_path, files) as wait:
             wait(lambda: "price=1.25" in sink.read_text())
             sql(database, "alter table orders alter extras type jsonb using extras::jsonb, alter tag type uuid using tag::uuid;"
@@ -137,12 +142,13 @@ def test_the_commands_of_why_unblock_a_connector_that_the_preset_has_stopped(bro
             wait(lambda: "price=2.25" in sink.read_text())
 
             sql(database, "alter table orders alter price type numeric(12,4); insert into orders values (3, 3.1234);")
-            wait(lambda: "42261" in Http(rest).get("/connectors/source/status", headers=as_json).json["tasks"][0].get("trace", ""))
-            why = shell("registrar why till.public.orders-value")
-            assert "evolution-lint" in why and "Value.price" in why
+            wait(failure)
+            assert f"error code: {error_code}" in failure()
+            why = shell(f"registrar why {prefix}.public.orders-value")
+            assert "Value.price" in why and ("evolution-lint" in why) == bool(preset)
             for command in re.findall(r"run: (.*)", why):
                 shell(command)
 
             Http(rest).post("/connectors/source/restart?includeTasks=true", {}, headers=as_json)
             wait(lambda: "price=3.1234" in sink.read_text())
-        assert shell("registrar versions till.public.orders-value") == "1\n2\n3\n"
+        assert shell(f"registrar versions {prefix}.public.orders-value") == "1\n2\n3\n"
