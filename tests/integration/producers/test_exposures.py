@@ -479,6 +479,22 @@ def test_an_unchanged_file_does_not_undo_a_tag(hotel):
     assert "equals version 1" in said(hotel.run("push"), 3)
 
 
+@pytest.mark.parametrize("language", FILES)
+def test_a_push_leads_back_to_the_encryption_that_a_later_version_has_ended(online, tmp_path, language):
+    hotel = Hotel(online, tmp_path, language)
+    hotel.save(["passport"], project=RULE_LINE + ENTRY)
+    said(hotel.run("push"))
+    assert hotel.post([], query="?allowPlain=true")[0] == 200
+
+    assert "passport, so producers will write plain text" in said(hotel.run("push", "--allow-older"))
+    refusal = said(hotel.run("push"), 3)
+    assert "passport, so producers will write plain text" in refusal and "pull" not in refusal
+    assert hotel.leaks()
+
+    said(hotel.run("push", "--accept", OFFERED.search(refusal)[1]))
+    assert not hotel.leaks()
+
+
 def test_the_forms_ask_before_they_expose_a_field(hotel):
     hotel.start()
     hotel.registry.do("PUT", "/config", {"defaultRuleSet": RULES})

@@ -92,8 +92,8 @@ impl LatestChange {
         }
     }
 
-    /// Returns a warning if the latest version encrypts less than `version`, which is older, and is back after a delete.
-    /// Meanwhile, a producer may have registered its schema without the rules.
+    /// Returns a warning if the latest version encrypts less than the older `version`, as after a producer has
+    /// registered its schema without the tags or the rules.
     pub async fn since<R: Registry>(registry: &R, subject: &Subject, version: u32) -> Result<Option<String>, R::Error> {
         let old = RuledVersion::read(registry, subject, &version.to_string()).await?;
         let Some(old) = old.filter(|old| old.rules.has_encryption()) else { return Ok(None) };

@@ -8,6 +8,7 @@ use crate::review::registered;
 use crate::review::{Effect, Finding, Opinion, SubjectCheck};
 use registrar_client::{Failure, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
+use registrar_explain::exposure::LatestChange;
 use registrar_text::{Command, date_time};
 use serde_json::Value;
 
@@ -42,7 +43,16 @@ impl Push<'_> {
         }
 
         self.record_version(step, older_version);
-        if self.options.allows_older || unit.settings.is_copy {
+        if unit.settings.is_copy {
+            step.action = Action::Older;
+            return Ok(());
+        }
+
+        let plain_text = Box::pin(LatestChange::since(self.client, &step.target(), version)).await?;
+        if self.options.allows_older {
+            if let Some(warning) = plain_text {
+                self.options.reporter.warn(&format!("{}: {warning}", step.subject));
+            }
             step.action = Action::Older;
             return Ok(());
         }
@@ -51,9 +61,16 @@ impl Push<'_> {
         self.versions.borrow_mut().remove(&(step.unit, step.subject.clone()));
 
         let origin = self.origin_of_latest(&step.subject).await?;
-        let remedy = self.advise_on_fetching_latest(step);
+        let remedy = match plain_text {
+            // Fetching the latest version would take the tags out of the file, and so make the plain text last.
+            Some(warning) => format!("approve the return to the file. {warning}"),
+            None => format!(
+                "{}, change the file, or give --allow-older to leave the subject as it is",
+                self.advise_on_fetching_latest(step)
+            ),
+        };
         let why = format!(
-            "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; rebase if your branch is behind, or else {remedy}, change the file, or give --allow-older to leave the subject as it is"
+            "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; rebase if your branch is behind, or else {remedy}"
         );
         let check = SubjectCheck { effect: Effect::Reverts(why), ..self.check_of(step, &state, &self.review) };
         step.refuse(Box::pin(check.decide(&unit.schema, Opinion::Unknown)).await?.report);
