@@ -4,8 +4,9 @@
 use crate::closed_all_of::with_open_objects;
 use crate::edits;
 use crate::explanation::Version;
-use crate::fix::{Fix, FixCaveat, diffs, join_clauses, remove_repeats};
+use crate::fix::{Fix, FixCaveat, diffs, join_clauses, list_names, remove_repeats};
 use crate::planned_edit::{AllowedEdits, EditKind, EditSummary, PlannedEdit};
+use crate::proof::{Age, is_proven};
 use crate::rename::Rename;
 use crate::request::AdviceRequest;
 use registrar_formats::review::{Cause, Direction, Edit, Site, causes, links, losses, lost_defaults, outline};
@@ -93,6 +94,32 @@ impl<'a> FixSearch<'a> {
                 self.differences(&new.schema, old, direction, level, policy).is_some_and(|found| found.is_empty())
             })
         })
+    }
+
+    /// Returns the proven losses that refuse `schema` at `level` even if it is compatible, apart from approved ones.
+    pub(crate) fn refusing_losses(&self, schema: &Schema, level: Level) -> Vec<Cause> {
+        let AdviceRequest { new, earlier, policy, approved, .. } = *self.question;
+        let oldest_first: Vec<_> = earlier.iter().rev().map(Version::parts).collect();
+        // With a budget of its own, this search cannot cut that for edits short.
+        let lost = losses((schema, &new.references), &oldest_first, level, policy, &mut Budget::default());
+
+        let refusing = lost.found.into_iter().filter(|loss| {
+            let position = (earlier.len() - 1).saturating_sub(loss.earlier);
+            let age = if position == 0 { Age::Latest } else { Age::Older };
+            is_proven(&loss.cause, age) && !approved.contains(position, &loss.cause)
+        });
+        refusing.map(|loss| loss.cause).collect()
+    }
+
+    /// Returns a clause that names where an edited JSON Schema still refuses records. The incompatibility that the edit
+    /// has removed may have hidden those.
+    fn refused_records(&self, schema: &Schema) -> Option<String> {
+        if schema.schema_type() != SchemaType::Json {
+            return None;
+        }
+        let paths: Vec<_> = self.refusing_losses(schema, self.question.level).iter().map(Cause::path).collect();
+        let places = list_names(paths.iter().map(String::as_str));
+        (!paths.is_empty()).then(|| format!("some records still do not validate at {places}, which needs an approval"))
     }
 
     /// Returns whether switching to the policy LENIENT is a safe remedy. The JSON Schema must pass under that policy,
@@ -350,7 +377,10 @@ impl<'a> FixSearch<'a> {
     fn fix(&self, draft: CandidateFix, original: &CandidateFix) -> Fix {
         let schema_type = draft.schema.schema_type();
         let summary = EditSummary::of(&draft.planned_edits, schema_type);
-        let effects = if summary.effects.is_empty() { draft.side_effects(original) } else { summary.effects };
+        let mut effects = if summary.effects.is_empty() { draft.side_effects(original) } else { summary.effects };
+        if effects.is_empty() {
+            effects.extend(self.refused_records(&draft.schema));
+        }
         let objection = if !effects.is_empty() {
             Some(FixCaveat::Effects(effects))
         } else if draft.renames.iter().any(|rename| !self.question.renames.contains(rename)) {

@@ -27,6 +27,7 @@ pub mod missing;
 mod order;
 mod places;
 mod planned_edit;
+mod proof;
 mod refusal_text;
 mod registry;
 mod rename;

@@ -126,11 +126,12 @@ impl AdviceRequest<'_> {
         } else {
             &[Level::Backward, Level::Forward]
         };
-        levels
-            .iter()
-            .copied()
-            .find(|&level| level != self.level && search.passes(level, self.policy))
-            .unwrap_or(Level::None)
+        let is_accepted = |&level: &Level| {
+            level != self.level
+                && search.passes(level, self.policy)
+                && search.refusing_losses(&self.new.schema, level).is_empty()
+        };
+        levels.iter().copied().find(is_accepted).unwrap_or(Level::None)
     }
 
     /// Returns the alternatives to an automatic fix of a refused schema, the safest first: keep both names of a renamed

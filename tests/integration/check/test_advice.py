@@ -302,3 +302,24 @@ def test_a_field_that_is_read_through_an_alias_gets_its_example(registrar, tmp_p
     renamed = record("Trip") | {"fields": [{"name": "length", "type": "int", "aliases": ["metres"]}]}
     write(tmp_path, {"old.avsc": record("Trip", metres=["null", "int"]), "new.avsc": renamed})
     assert report_of(registrar, "check", "new.avsc", "--against=old.avsc")["findings"][0]["example"]["message"] == {"metres": None}
+
+
+def test_no_level_is_advised_at_which_a_loss_refuses(online, tmp_path):
+    # Confluent's rules miss this change of type in the forward direction.
+    write(tmp_path, {"old.json": closed(note={"type": "string", "maxLength": 3}), "new.json": closed(note={"type": "boolean", "maxLength": 3})})
+    said(online("register", "notes", "old.json"))
+    assert report_of(online, "check", "new.json", "--against=old.json", "--level=FORWARD")["verdict"] == "refused"
+
+    [step] = [step for step in report_of(online, "check", "new.json", "--subject=notes")["steps"] if "would be accepted" in step]
+    said(paste(step.split("; run: ")[1], tmp_path, {"SCHEMA_REGISTRY_URL": online.url}))
+    said(online("check", "new.json", "--subject=notes"))
+
+
+def test_an_edit_that_leaves_a_refusal_says_so(registrar, tmp_path):
+    old = {"type": "object", "patternProperties": {"^s": {"type": "string"}}}
+    write(tmp_path, {"old.json": old, "new.json": old | {"properties": {"count": {"type": "integer"}}, "required": ["count"]}})
+    fix = report_of(registrar, "check", "new.json", "--against=old.json")["fix"]
+    assert "at count, which needs an approval" in (fix["loses"] or "")
+
+    write(tmp_path, {"new.json": fix["schema"]})
+    assert report_of(registrar, "check", "new.json", "--against=old.json")["verdict"] == "refused"

@@ -1,9 +1,10 @@
 //! `Judge`, which compares a new version with the earlier ones, and finds its breaks and losses.
 
-use super::problem::{Against, Age, Explained, Problem, is_proven};
+use super::problem::{Against, Explained, Problem};
 use super::search::ChangeSearch;
 use crate::explanation::{ExampleSearch, Explainer, Explanation, Explanations, Version};
 use crate::order::{UpgradeOrder, UpgradeSafety};
+use crate::proof::{Age, is_proven};
 use crate::request::ApprovedCauses;
 use registrar_formats::review::{Cause, Checks, Direction, FindingIds, LossKind, PairAnalysis};
 use registrar_formats::{

@@ -14,9 +14,10 @@ mod problem;
 mod search;
 mod target;
 
+pub use crate::proof::Age;
 pub use comparing::{Change, Earlier, Effort, Judge, Judgment, Standing, Unlisted};
 pub use gate::{Approval, Approvals, Cleared, Decision, Entries, Force, Judged, NoEntries, Ruling};
-pub use problem::{Against, Age, BrokenRule, Explained, Problem, Severity, WayPast};
+pub use problem::{Against, BrokenRule, Explained, Problem, Severity, WayPast};
 pub use search::{ChangeSearch, FoundChanges, FoundField};
 pub use target::Overreach;
 

@@ -3,8 +3,9 @@
 use super::target::Overreach;
 use crate::explanation::Explanation;
 use crate::hazards::{Hazard, HazardKind};
+use crate::proof::{Age, is_proven};
 use registrar_api::Violation;
-use registrar_formats::review::{Cause, Direction, FindingIds, LossKind, NamedHarms, Site};
+use registrar_formats::review::{Direction, FindingIds, NamedHarms, Site};
 use registrar_model::Level;
 
 /// One thing that is wrong with a schema change, or that could not be ruled out.
@@ -89,19 +90,6 @@ pub struct Against {
     pub position: usize,
     /// Whether this is the latest version.
     pub age: Age,
-}
-
-/// How the version of a problem relates to the latest one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Age {
-    /// The change is measured from this version.
-    Latest,
-    /// The version precedes the latest.
-    Older,
-    /// The version precedes the latest, which has the same break with it. An earlier change has caused that.
-    Inherited,
-    /// The version is soft-deleted or disabled.
-    Withdrawn,
 }
 
 /// What a problem does to a change. A later variant is the graver one.
@@ -229,19 +217,5 @@ impl Explained {
             needs_edit: self.against.is_none(),
             against: self.against,
         }
-    }
-}
-
-/// Returns whether the schemas prove the harm of `cause` to the records of a version of this `age`.
-pub(super) fn is_proven(cause: &Cause, age: Age) -> bool {
-    match cause.loss_kind() {
-        _ if age == Age::Withdrawn || cause.doubt.is_some() => false,
-        // Avro's specification lets an alias free a name for a new field, so that may be meant.
-        Some(
-            LossKind::AliasTakesField | LossKind::Undecided | LossKind::NumberNotReserved | LossKind::UnknownSymbol,
-        ) => false,
-        // Only a third version tells a renamed constant from one that takes the number of another.
-        Some(LossKind::SymbolChanged) => age != Age::Latest || cause.is_about_replaced_enum(),
-        _ => true,
     }
 }

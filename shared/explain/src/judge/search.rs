@@ -1,8 +1,9 @@
 //! `ChangeSearch`, which finds broken lint rules and losses in a whole history, and gives them examples and ids.
 
 use super::comparing::{Change, Earlier, Standing};
-use super::problem::{Against, Age, BrokenRule, Explained, Problem};
+use super::problem::{Against, BrokenRule, Explained, Problem};
 use crate::explanation::{Explanation, Version};
+use crate::proof::Age;
 use registrar_formats::review::{
     ChangeFinding, ChangeReview, Checks, FindingIds, Lint, LintRule, Loss, NO_VERSION, ReviewError,
 };
