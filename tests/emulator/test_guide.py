@@ -66,8 +66,11 @@ def test_the_public_path_leads_to_a_producer_with_its_own_key(account):
     account.build("default")
     url = follow(account, "Public REST API", {"203.0.113.0/24": "127.0.0.0/8"})
     account.run(*re.search(r"`(registrar doctor.*?)`", GUIDE)[1].split())
-    assert account.run(sys.executable, "-c", block("Lambda, EC2 and EKS") + PRODUCE).strip() == "00000000010e"
-    assert "orders-value" in clients.signed_in_page(url, (account.folder / "admin.key").read_text().strip(), "https")
+    message = account.run(sys.executable, "-c", block("Lambda, EC2 and EKS") + PRODUCE).strip()
+    admin_key = (account.folder / "admin.key").read_text().strip()
+    stored = Http(url).get("/subjects/orders-value/versions/1", headers={"Authorization": f"Bearer {admin_key}"}).json
+    assert message == f"00{stored['id']:08x}0e"
+    assert "orders-value" in clients.signed_in_page(url, admin_key, "https")
 
     user_info = user_info_on_ecs(account)
     assert user_info == user_info_on_msk_connect(account)

@@ -22,6 +22,8 @@ public class Client {
   static final Map<String, Object> settings = new HashMap<>();
   static String url;
   static int failed;
+  /** The id of V1. A registry over a table takes its first id from the clock. */
+  static int firstId;
 
   public static void main(String[] words) {
     url = words[0];
@@ -40,26 +42,26 @@ public class Client {
   }
 
   static void schemas() {
-    check("register", 1, () -> client().register(SUBJECT, V1));
-    check("register normalized", 2, () -> client().registerWithResponse(SUBJECT, V2, true).getId());
-    check("by id", V1, () -> client().getSchemaById(1));
-    check("by subject and id", V1, () -> client().getSchemaBySubjectAndId(SUBJECT, 1));
-    check("id of a schema", 1, () -> client().getId(SUBJECT, V1));
+    check("register", true, () -> (firstId = client().register(SUBJECT, V1)) > 0);
+    check("register normalized", firstId + 1, () -> client().registerWithResponse(SUBJECT, V2, true).getId());
+    check("by id", V1, () -> client().getSchemaById(firstId));
+    check("by subject and id", V1, () -> client().getSchemaBySubjectAndId(SUBJECT, firstId));
+    check("id of a schema", firstId, () -> client().getId(SUBJECT, V1));
     check("version of a schema", 2, () -> client().getVersion(SUBJECT, V2, true));
     check("latest", 2, () -> client().getLatestSchemaMetadata(SUBJECT).getVersion());
     check("versions", List.of(1, 2), () -> client().getAllVersions(SUBJECT));
-    check("subjects of an id", List.of(SUBJECT), () -> client().getAllSubjectsById(1));
+    check("subjects of an id", List.of(SUBJECT), () -> client().getAllSubjectsById(firstId));
     check("subjects with a prefix", List.of(SUBJECT), () -> client().getAllSubjectsByPrefix("ord"));
     check("schemas", 2, () -> client().getSchemas("orders", false, false).size());
     check("compatibility", false, () -> client().testCompatibility(SUBJECT, INCOMPATIBLE));
     check("its reason", true, () -> client().testCompatibilityVerbose(SUBJECT, INCOMPATIBLE).toString().contains("READER_FIELD_MISSING"));
     check("incompatible", "status 409", () -> client().register(SUBJECT, INCOMPATIBLE));
     check("unknown id", "status 404", () -> client().getSchemaById(999));
-    check("odd name", List.of(1), () -> client().register("a/b +%", V1) == 1 ? client().getAllVersions("a/b +%") : null);
+    check("odd name", List.of(1), () -> client().register("a/b +%", V1) == firstId ? client().getAllVersions("a/b +%") : null);
     check("context", V2, () -> client().getSchemaBySubjectAndId(":.eu:x", client().register(":.eu:x", V2)));
     check("context in the URL", List.of(1), () -> new CachedSchemaRegistryClient(url + "/contexts/.eu", 10, settings).getAllVersions("x"));
-    check("Protobuf", 3, () -> rest().registerSchema("syntax = \"proto3\"; message M {}", "PROTOBUF", List.of(), "proto").getId());
-    check("highest id", 3, () -> rest().getId(1, true).getMaxId());
+    check("Protobuf", firstId + 2, () -> rest().registerSchema("syntax = \"proto3\"; message M {}", "PROTOBUF", List.of(), "proto").getId());
+    check("highest id", firstId + 2, () -> rest().getId(firstId, true).getMaxId());
     check("Flink's format", "{\"id\": 7, \"note\": \"ü\"}", () -> {
       var order = new GenericData.Record(V1.rawSchema());
       order.put("id", 7L);
@@ -108,8 +110,8 @@ public class Client {
     var inUrl = url.replace("//", "//" + userInfo + "@");
     check("no credentials", "status 401", () -> new CachedSchemaRegistryClient(url, 10).getAllSubjects());
     check("wrong credentials", "status 401", () -> new CachedSchemaRegistryClient(url, 10, basic("a:b")).register(SUBJECT, V1));
-    check("bearer", V1, () -> new CachedSchemaRegistryClient(url, 10, bearer).getSchemaById(1));
-    check("in the URL", V1, () -> new CachedSchemaRegistryClient(inUrl, 10, Map.of("basic.auth.credentials.source", "URL")).getSchemaById(1));
+    check("bearer", V1, () -> new CachedSchemaRegistryClient(url, 10, bearer).getSchemaById(firstId));
+    check("in the URL", V1, () -> new CachedSchemaRegistryClient(inUrl, 10, Map.of("basic.auth.credentials.source", "URL")).getSchemaById(firstId));
   }
 
   static Map<String, String> basic(String userInfo) {

@@ -90,13 +90,13 @@ async function contexts() {
   const id = await registry(path).register('js-ctx-value', { schemaType: 'AVRO', schema: record(string('a')), ruleSet })
   checks.true(id <= outsideId, 'contexts: ids of its own')
   checks.equal(await registry(path).getAllSubjects(), [':.js:js-ctx-value'], 'contexts: only its own subjects are listed')
-  checks.equal((await registry(path).getBySubjectAndId('js-ctx-value', 1)).schema, record(string('a')), 'contexts: by id')
+  checks.equal((await registry(path).getBySubjectAndId('js-ctx-value', id)).schema, record(string('a')), 'contexts: by id')
   await registry(path).updateCompatibility('js-ctx-value', 'NONE')
   checks.equal(await registry(path).getCompatibility('js-ctx-value'), 'NONE', 'contexts: level of a subject')
   const data = await write('js-ctx', { a: 'x' }, latest, path)
   checks.equal(await read('js-ctx', data, {}, path), { a: 'x!' }, 'contexts: round trip with a rule')
   const found = await registry().getLatestSchemaMetadata(':.js:js-ctx-value')
-  checks.equal([found.id, found.version], [1, 1], 'contexts: seen from outside')
+  checks.equal([found.id, found.version], [id, 1], 'contexts: seen from outside')
   checks.equal((await registry().getLatestSchemaMetadata('js-ctx-value')).schema, outside, 'contexts: another one outside')
 }
 

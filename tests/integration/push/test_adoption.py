@@ -161,20 +161,23 @@ def test_a_registry_moves_into_git(online, tmp_path, seed):
         said(online(*command), 0 if schema.level == "NONE" else 3)
     write(tmp_path, {schema.file: text})
 
-    # An edit changes its subject and the importers that refer to its file, and says if a reference ends.
+    # An edit changes its subject and the importers that refer to its file, and says if a reference ends. An Avro file
+    # with its types inside keeps its references.
     schema = chance.choice(list(own.values()))
     write(tmp_path, {schema.file: edited(schema, (tmp_path / schema.file).read_text())})
     pushed = said(online("push", "--verbose"))
     after_edit = latest_versions(registry)
     inline = re.findall(r"the (?:Avro types|documents) that (?:\d+ subjects \()?(.*?)\)? referred to", pulled.stderr)
     whole_files = {name for names in inline for name in names.split(", ")}
+    if not flags:
+        whole_files |= {context + name for name, one in own.items() if one.language == "AVRO"}
     expected = {schema.name}
     for name in own:
         if context + name not in whole_files and expected & targets(adopted[context + name]):
             expected.add(name)
     assert changed(adopted, after_edit) == {context + name for name in expected}
     for name in changed(adopted, after_edit):
-        if name in whole_files:
+        if name in whole_files and schemas[name.removeprefix(context)].language == "JSON":
             assert f"{name} loses its reference" in pushed or not targets(adopted[name])
         else:
             assert targets(after_edit[name]) >= targets(original[name])

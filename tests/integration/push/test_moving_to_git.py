@@ -188,5 +188,13 @@ def test_all_of_envoy_goes_in(online, shared, tmp_path):
     (tmp_path / "envoy/deps").rename(top / "third_party")
     assert "left out" not in said(online("init", top))
     said(online("push", top))
-    files = {str(file.relative_to(top)).removeprefix("third_party/") for file in top.rglob("*.proto")}
-    assert set(online("subjects").stdout.split()) == files
+
+    # The files under `include` are copies, which are pushed only if something imports them.
+    files = {str(file.relative_to(top)).removeprefix("third_party/"): file for file in top.rglob("*.proto")}
+    waiting, needed = [name for name, file in files.items() if "third_party" not in file.parts], set()
+    while waiting:
+        name = waiting.pop()
+        if name in files and name not in needed:
+            needed.add(name)
+            waiting += re.findall(r'^import (?:public )?"(.*?)";', files[name].read_text(), re.M)
+    assert len(needed) > 600 and set(online("subjects").stdout.split()) == needed

@@ -225,7 +225,7 @@ class FolderOperator(Operator):
 
     def name_a_drill(self):
         backup, drill = self.back_up(), self.back_up()
-        self.serve(*self.flags(drill), env=self.random.choice([{}, {"REGISTRAR_ID_RANGE": "1-99999"}])).stop()
+        self.serve(*self.flags(drill), env=self.random.choice([{}, {"REGISTRAR_ID_RANGE": "1-999999999"}])).stop()
         self.restore([backup], self.empty(), drill)
 
     def restore_in_place(self):
