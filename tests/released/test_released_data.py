@@ -9,10 +9,11 @@ from released.comparing import VARIES, VARIES_AFTER_IMPORT, differences
 
 RELEASES = sorted(path.name.removesuffix(".tar.xz") for path in archive.FOLDER.glob("*.tar.xz"))
 SINCE_0_3 = [release for release in RELEASES if release not in archive.BEFORE_0_3]
-LATEST = max((release for release in RELEASES if "." in release), key=lambda version: [int(part) for part in version.split(".")])
+NUMBERS = {release: [int(part) for part in release.split(".")] if "." in release else [0] for release in RELEASES}
+LATEST = max(RELEASES, key=NUMBERS.get)
 # A table loads slowly, so only a long run has those of the other releases.
 ONE_OF_EACH_LAYOUT = {"7d27e7c", "f71c3dc", "0.3.0", LATEST}
-# Wrong responses of a release, with the right ones. Each has its line in the changelog.
+# Wrong responses of the releases before 0.13.0, with the right ones. Each has its line in the changelog.
 CORRECTIONS = {
     "GET /contexts/.staging/schemas/ids/1?subject=orders": {"status": 200, "body": {"schema": '"long"'}},
     "GET /x/explain?action=deleteSubject&resource=orders-value&principal=key:ci": {"status": 200, "body": {
@@ -27,7 +28,7 @@ def assert_answers_as_recorded(url, record, varies=VARIES):
         method, path, _ = exchange["request"]
         now = shortened(registry.ask(exchange["request"]))
         own = {"guid"} if varies is VARIES_AFTER_IMPORT and path.startswith("/associations") else set()
-        wrong += differences(CORRECTIONS.get(f"{method} {path}", exchange["response"]), now, varies | own, f"{method} {path} ")
+        wrong += differences(exchange["response"], now, varies | own, f"{method} {path} ")
     assert len(record["exchanges"]) > 150
     assert not wrong, "\n".join(wrong)
     return registry
@@ -54,7 +55,11 @@ def open_data(serve, tmp_path):
 
 def unpacked(release, name, tmp_path):
     folder = archive.unpack(release, tmp_path / release)
-    return folder, json.loads((folder / f"{name}.json").read_text())
+    record = json.loads((folder / f"{name}.json").read_text())
+    if NUMBERS[release] < [0, 13]:
+        for exchange in record["exchanges"]:
+            exchange["response"] = CORRECTIONS.get(" ".join(exchange["request"][:2]), exchange["response"])
+    return folder, record
 
 
 def test_each_release_has_its_archive():
