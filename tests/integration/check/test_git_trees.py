@@ -1,5 +1,4 @@
 """`check --git` and `init` know the subjects that `push` uses, through changed configurations, links and submodules."""
-import json
 import os
 import shutil
 
