@@ -15,6 +15,7 @@ os.environ["MOTO_ALLOW_NONEXISTENT_REGION"] = "true"
 
 import moto.dynamodb.models
 import shortcuts
+from moto.core.model_instances import reset_model_data
 from moto.dynamodb.models.table import Table
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication, MotoRequestHandler, create_backend_app
 from werkzeug.serving import make_server
@@ -58,6 +59,8 @@ class OneAtATime:
     def __call__(self, environ, start_response):
         with self.lock:
             self.copies.of_tables.clear()
+            # moto keeps every copy of an item for its dashboard, until Python's garbage collector pauses for seconds.
+            reset_model_data()
             return list(self.app(environ, start_response))
 
 

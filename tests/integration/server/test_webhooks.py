@@ -33,9 +33,7 @@ def hooks(*webhooks):
 
 def register(wire, subject, number=0):
     schema = json.dumps({"type": "record", "name": "R", "doc": str(number), "fields": []})
-    # On a busy machine, the imitation of the table can be too slow. The 503 then says that the request is safe to repeat.
-    statuses = (wire.post(f"/subjects/{subject}/versions", {"schema": schema}).status for _ in range(5))
-    assert next((status for status in statuses if status != 503), 503) == 200
+    assert wire.post(f"/subjects/{subject}/versions", {"schema": schema}).status == 200
 
 
 def state(wire, name):
