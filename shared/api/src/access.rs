@@ -123,6 +123,9 @@ pub struct AuditEvent<'a> {
     /// Details of the change, as text for people to read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detail: Option<Text<'a>>,
+    /// The owner that the subject had when it was changed, or else the one that the change gave it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub owner: Option<Text<'a>>,
     /// True if the request was allowed only because access is `report-only`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unauthorized: bool,

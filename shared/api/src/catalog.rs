@@ -65,6 +65,7 @@ catalog! {
     Refusals,
     SubjectSummary<'_>,
     SubjectUsage<'_>,
+    PrincipalUsage,
     SubjectVersion<'_>,
     Validation,
     VersionState<'_>,

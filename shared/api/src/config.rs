@@ -58,6 +58,9 @@ pub struct Config<'a> {
     /// extension.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub allow_misread_values: Option<bool>,
+    /// The team or person that is responsible, in up to 200 bytes. It changes no version or id. This is an extension.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub owner: Option<Text<'a>>,
     /// The options that are neither set nor inherited, and so have the server's default. Only a request with
     /// `stored=true` gets this extension.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -117,6 +120,9 @@ pub struct ConfigUpdateRequest<'a> {
     /// extension.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub allow_misread_values: Option<bool>,
+    /// The team or person that is responsible, in up to 200 bytes. It changes no version or id. This is an extension.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub owner: Option<Text<'a>>,
     /// The options that are not to be inherited, by their names in `GET /config`. With this extension, an upgrade or an
     /// import keeps what was in force. An option leaves the list when it is set or cleared.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -158,6 +164,7 @@ impl<'a> From<&'a model::Config> for Config<'a> {
             validate_new_schemas: config.validate_new_schemas,
             validate_rules: config.validate_rules,
             allow_misread_values: config.allow_misread_values,
+            owner: config.owner.as_ref().map(Text::from),
             compatibility_level: config.level.map(|level| level.name().into()),
             compatibility_policy: config.policy.map(|policy| policy.name().into()),
             compatibility_group: text(&config.compatibility_group),
@@ -181,6 +188,7 @@ impl<'a> From<&'a model::Config> for ConfigUpdateRequest<'a> {
             validate_new_schemas: config.validate_new_schemas,
             validate_rules: config.validate_rules,
             allow_misread_values: config.allow_misread_values,
+            owner: config.owner.as_ref().map(Text::from),
             compatibility: config.level.map(|level| level.name().into()),
             compatibility_policy: config.policy.map(|policy| policy.name().into()),
             compatibility_group: text(&config.compatibility_group),

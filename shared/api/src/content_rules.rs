@@ -33,6 +33,23 @@ pub struct ContentRule<'a> {
     pub description: Option<Text<'a>>,
     /// Whether the rule is applied.
     pub active: bool,
+    /// What the rule says about the subjects that a dry run names. Other responses lack it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trials: Option<Vec<RuleTrial>>,
+}
+
+/// What a content rule says about the next version of a subject, if that is like its latest.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct RuleTrial {
+    /// The subject, with its context unless that is the default one.
+    pub subject: String,
+    /// The first violation of the rule; absent if the version passes or is not judged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+    /// `true` if the version is not judged, because it cannot be decrypted or the caller may not read an import.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unjudged: bool,
 }
 
 /// The response to a dry run of a registration: the result that a real registration would have now.
@@ -110,6 +127,7 @@ impl<'a> From<&'a model::ContentRule> for ContentRule<'a> {
             schema_types: rule.schema_types.iter().map(|one| one.name().into()).collect(),
             description: rule.description.as_ref().map(Text::from),
             active: rule.is_active,
+            trials: None,
         }
     }
 }

@@ -45,7 +45,7 @@ pub use backup::{HashedKey, Inventory, MAX_RESERVED_CONTEXTS, Overrides, Reserve
 pub use changes::{Change, ChangeData, Changes, DeadLetter, FeedSwitch, Webhook};
 pub use config::{Config, ConfigUpdateRequest, Mode, ModeUpdateRequest};
 pub use content::{Metadata, Rule, RuleSet, SchemaEntity, SchemaReference, SchemaTags};
-pub use content_rules::{ContentRule, Validation, Violation};
+pub use content_rules::{ContentRule, RuleTrial, Validation, Violation};
 pub use drafts::Draft;
 pub use entries::Entries;
 pub use error::{ErrorBody, ErrorDetail};
@@ -66,7 +66,9 @@ pub use server::{
 };
 pub use states::{SubjectSummary, VersionState};
 pub use subject_lists::{Importer, SubjectDetails};
-pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, UNCOUNTED_USAGE, VersionUsage};
+pub use usage::{
+    PrincipalUsage, SchemaUse, SchemaUser, SubjectUsage, UNCOUNTED_HEADER, UNCOUNTED_USAGE, UsingVersion, VersionUsage,
+};
 pub use write::to_json;
 
 /// A string in a response: borrowed when the server writes it, owned when a client reads it.

@@ -3,9 +3,10 @@
 use crate::{ErrorCode, SchemaReference, SchemaString};
 use serde::{Deserialize, Serialize};
 
-/// The registrations and lookups under one subject that the registry has recently refused.
+/// The registrations and lookups under one subject, or under all, that the registry has recently refused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent members of a response")]
 pub struct Refusals {
     /// Whether refused requests are stored in the table. If not, the list has only those that the responding process
     /// has seen.
@@ -16,7 +17,10 @@ pub struct Refusals {
     /// True if the list has only the caller's own requests.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub own: bool,
-    /// The 20 most recently refused requests, the newest first.
+    /// True if a list for all subjects leaves out some, because there are too many.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub partial: bool,
+    /// The most recently refused requests, the newest first: 20 for one subject, and 1,000 for all.
     pub refusals: Vec<RefusedRequest>,
 }
 
@@ -27,6 +31,9 @@ pub struct Refusals {
 pub struct RefusedRequest {
     /// A hash that identifies this group of equal requests.
     pub id: String,
+    /// The subject of the request. Only the list for all subjects has it, and that list has no schemas.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub subject: Option<String>,
     /// The kind of request that was refused: `registration`, `lookup`, or `fetch` for a schema id that is hidden from
     /// the principal. Only administrators see the last kind.
     pub operation: String,

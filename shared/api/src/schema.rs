@@ -63,6 +63,9 @@ pub struct Schema<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::VersionState"))]
     pub state: Option<Text<'a>>,
+    /// The note of a deprecated or disabled version. A lookup may lack it. Only in registrar.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state_note: Option<Text<'a>>,
     /// The schema's data contract rules, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule_set: Option<RuleSet<'a>>,

@@ -26,7 +26,8 @@ pub struct FoundVersion<'a> {
     /// `true` if the version is soft-deleted.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub deleted: bool,
-    /// The values of the metadata properties `owner` and `owner_…` that are not sensitive.
+    /// The option `owner` of the configuration in force. Without it, the values of the metadata properties `owner` and
+    /// `owner_…` that are not sensitive.
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     pub owners: Cow<'a, [String]>,
     /// How many types and fields match the search; 0 if only the subject, an owner or the namespace does.
@@ -36,6 +37,10 @@ pub struct FoundVersion<'a> {
     /// The first types and fields that match, at most 20.
     #[serde(default)]
     pub matches: Vec<SearchMatch<'a>>,
+    /// `true` if it is unknown whether the version matches, as when the caller may not read one of its imports. Only a
+    /// search with `imports=true` lists such versions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unjudged: bool,
 }
 
 /// A named type or a field of a schema that matches a search.

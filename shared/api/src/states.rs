@@ -22,6 +22,9 @@ pub struct VersionState<'a> {
     /// When the version stopped being enabled, in milliseconds since 1970; left out if it is enabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<u64>,
+    /// What the users of a deprecated or disabled version are told, such as its successor and the day of its removal.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub note: Option<Text<'a>>,
 }
 
 /// The versions of a subject, and the settings in force for it.
@@ -71,7 +74,8 @@ pub struct SubjectSummary<'a> {
     /// True if the mode is the subject's own; left out if it is inherited.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub own_mode: bool,
-    /// The values of the latest version's metadata properties `owner` and `owner_…` that are not sensitive.
+    /// The option `owner` of the configuration in force. Without it, the values of the latest version's metadata
+    /// properties `owner` and `owner_…` that are not sensitive.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub owners: Vec<String>,
     /// True if the server has obeyed the query parameter `deletedWithSubject`, so that `deletedVersions` has only the

@@ -39,11 +39,15 @@ pub struct SubjectDetails<'a> {
     /// Whether the mode is the subject's own, and not inherited; absent if `mode` is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub own_mode: Option<bool>,
-    /// The values of the metadata properties `owner` and `owner_…` that are not sensitive, in the version that
-    /// `schemaType` describes. Absent unless the request asks for them, and if the metadata cannot be decrypted.
+    /// The option `owner` of the configuration in force. Without it, the values of the metadata properties `owner` and
+    /// `owner_…` that are not sensitive, in the version that `schemaType` describes. Absent unless the request asks for
+    /// them, and if the metadata cannot be decrypted.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "Vec<String>"))]
     pub owners: Option<Vec<String>>,
+    /// `true` if the subject is an alias, so that requests for it reach another subject.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub aliased: bool,
 }
 
 impl SubjectDetails<'_> {

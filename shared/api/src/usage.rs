@@ -56,8 +56,8 @@ impl<'a> SubjectUsage<'a> {
     }
 }
 
-/// When and by whom a version's schema was last fetched. Fetches through other subjects with the same schema id count
-/// too.
+/// When and by whom a version was last fetched. Fetches by its id or guid count too, unless they have named another
+/// subject with the same schema.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -76,7 +76,7 @@ pub struct VersionUsage<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_day: Option<u64>,
     /// The 20 most recent fetches of the schema, one for each principal and kind. Others than the caller are named only
-    /// if it may read the audit of every subject with that id or guid.
+    /// if it may read the audit of every subject that their fetch can mean.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users: Option<Vec<SchemaUser<'a>>>,
 }
@@ -92,4 +92,67 @@ pub struct SchemaUser<'a> {
     pub kind: Text<'a>,
     /// The day of the principal's last fetch of this kind, as the milliseconds since 1970 at which it begins in UTC.
     pub last_day: u64,
+    /// `true` if the fetch has named no subject, and another subject that the caller may read has the same schema.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shared: bool,
+}
+
+impl SchemaUser<'_> {
+    /// Returns the kind of the fetch for people, with a remark if it may belong to another subject.
+    pub fn way(&self) -> String {
+        if self.shared { format!("{}, by a shared id", self.kind) } else { self.kind.to_string() }
+    }
+}
+
+/// The schemas that one principal has fetched. A day is given as the milliseconds since 1970 at which it begins in UTC.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct PrincipalUsage {
+    /// The principal.
+    pub principal: String,
+    /// The day on which the registry began to record fetches; absent if it has not begun.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since: Option<u64>,
+    /// Its fetches of existing schemas that the caller may see.
+    pub uses: Vec<SchemaUse>,
+    /// `true` if the principal has more than the 3,000 recorded fetches that were read.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub partial: bool,
+}
+
+/// One way in which a principal has fetched a schema.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct SchemaUse {
+    /// The subject that the request has named; absent if it has named only an id or a guid.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub subject: Option<String>,
+    /// `read` for a fetch by id or guid; `write` for a registration, a lookup or a fetch by version.
+    pub kind: String,
+    /// The day of the last such fetch.
+    pub last_day: u64,
+    /// How many subjects that the caller may read can be meant. If it is above 1, the id is shared.
+    #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
+    pub subject_count: usize,
+    /// The version with the schema in each of the first 5 of those subjects.
+    pub versions: Vec<UsingVersion>,
+}
+
+/// A version whose schema a principal has fetched.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct UsingVersion {
+    /// The subject, with its context unless that is the default one.
+    pub subject: String,
+    /// The number of the version.
+    pub version: u32,
+    /// The schema id of the version.
+    pub id: u32,
+    /// The state of the version: `ENABLED`, `DEPRECATED`, `DISABLED`, or `DELETED` if it is soft-deleted.
+    pub state: String,
+    /// The latest version of the subject, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latest_version: Option<u32>,
 }

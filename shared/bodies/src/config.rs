@@ -4,7 +4,7 @@ use crate::read::{BodyError, Members, boolean, list, string};
 use crate::{metadata, rule_set};
 use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
-use registrar_model::{ConfigOption, ConfigOptions, ConfigUpdate, Level, Policy, Update};
+use registrar_model::{Config, ConfigOption, ConfigOptions, ConfigUpdate, Level, Policy, Update};
 
 /// Why the body of a configuration update is refused.
 #[derive(Debug)]
@@ -39,6 +39,7 @@ pub fn read(value: Value<'_>) -> Result<ConfigUpdate, ConfigError> {
         validate_new_schemas: members.update("validateNewSchemas", boolean)?,
         validate_rules: members.update("validateRules", boolean)?,
         allow_misread_values: members.update("allowMisreadValues", boolean)?,
+        owner: members.update("owner", owner)?,
         level: Update::Keep,
         policy: parsed(&policy, |name| Policy::parse(name).map_or(Update::Clear, Update::Set)),
         compatibility_group: members.update("compatibilityGroup", string)?,
@@ -54,6 +55,18 @@ pub fn read(value: Value<'_>) -> Result<ConfigUpdate, ConfigError> {
         return Err(ConfigError::UnknownLevel);
     }
     Ok(ConfigUpdate { level: parsed(&level, |name| Level::parse(name).map_or(Update::Clear, Update::Set)), ..update })
+}
+
+/// Reads the name of an owner.
+pub fn owner(value: Value<'_>) -> Result<Option<String>, BodyError> {
+    let Some(name) = string(value)? else { return Ok(None) };
+    if !Config::is_owner(&name) {
+        return Err(BodyError(format!(
+            "An owner has at most {} bytes, and no control character",
+            Config::MAX_OWNER_BYTES
+        )));
+    }
+    Ok(Some(name))
 }
 
 /// Reads a list of the names of options.

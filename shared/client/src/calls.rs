@@ -114,6 +114,18 @@ pub fn set_state(subject: impl Display, version: impl Display, state: &str) -> C
     )
 }
 
+/// Gives a version a state as [`set_state`] does, and replaces its note. An empty `note` removes it.
+pub fn set_noted_state(
+    subject: impl Display,
+    version: impl Display,
+    state: &str,
+    note: &str,
+) -> Call<VersionState<'static>> {
+    let mut call = set_state(subject, version, state);
+    call.body = Some(json!({ "state": state, "note": note }));
+    call
+}
+
 /// Restores a soft-deleted version. Only in registrar.
 pub fn undelete(subject: impl Display, version: impl Display) -> Call<IgnoredAny> {
     Call::new(
@@ -342,6 +354,16 @@ pub fn usage(subject: impl Display) -> Call<SubjectUsage<'static>> {
 /// Lists the recent refused registrations and lookups of a subject. Only in registrar.
 pub fn refusals(subject: impl Display) -> Call<registrar_api::Refusals> {
     Call::new(Method::GET, format!("/x/refusals?subject={}", encoded(subject)), None)
+}
+
+/// Lists the recently refused requests of all subjects, without their schemas.
+pub fn all_refusals() -> Call<registrar_api::Refusals> {
+    Call::new(Method::GET, "/x/refusals", None)
+}
+
+/// Reads which schemas a principal has fetched.
+pub fn principal_usage(principal: &str) -> Call<registrar_api::PrincipalUsage> {
+    Call::new(Method::GET, format!("/x/fetches?principal={}", encoded(principal)), None)
 }
 
 /// Lists the API keys. Only in registrar.

@@ -29,6 +29,8 @@ pub struct Pending {
     pub level: Option<Level>,
     /// The policy for JSON Schema that the subject would have.
     pub policy: Option<Policy>,
+    /// The option `owner` that the subject would have.
+    pub owner: Option<String>,
     /// Whether the registration would have `force=true`.
     pub force: bool,
     /// Whether the registration would have `allowPlain=true`.
@@ -78,7 +80,7 @@ impl DryRun {
 
     /// Returns the request.
     pub fn call(&self) -> Call<Validation> {
-        let Pending { schemas, level, policy, force, allow_plain, permitted_writer } = &self.pending;
+        let Pending { schemas, level, policy, owner, force, allow_plain, permitted_writer } = &self.pending;
         let mut body = self.body.clone();
         body["pending"] = json!({
             "schemas": schemas,
@@ -88,6 +90,9 @@ impl DryRun {
             "allowPlain": allow_plain,
             "permittedWriter": permitted_writer,
         });
+        if let Some(owner) = owner {
+            body["pending"]["owner"] = owner.as_str().into();
+        }
         calls::rules::validate(&self.subject, body).flag("normalize", self.normalize)
     }
 }

@@ -2,12 +2,13 @@
 
 use crate::cel_rule::CelScope;
 use crate::check::{self, CompiledRule};
-use crate::lint::{LintSelection, ReviewedChange};
+use crate::input::RuleInput;
+use crate::lint::LintSelection;
 use crate::view::SchemaView;
 use crate::view_json;
 use crate::violation::{Breach, Undecided, Violation};
-use registrar_formats::{Budget, Schema, SchemaType};
-use registrar_model::{ContentRule, SchemaContent, Severity, Subject};
+use registrar_formats::{Budget, SchemaType};
+use registrar_model::{ContentRule, Severity};
 use serde_json::Value;
 
 /// The size of the stack on which rules are read and applied. Only the pages that are used take memory.
@@ -16,23 +17,6 @@ const STACK_BYTES: usize = 64 << 20;
 const MAX_PLACES: usize = 20;
 /// The most work, counted in steps, that parsing and compiling a rule's `config` may take when the rule is verified.
 const READING_STEPS: u64 = 1_000_000;
-
-/// The schema that content rules are applied to, with what they need to know about its registration.
-#[derive(Clone, Copy, Debug)]
-pub struct RuleInput<'a> {
-    /// The subject under which the schema would be registered.
-    pub subject: &'a Subject,
-    /// The schema's text, references, metadata and rule set, as they would be stored.
-    pub content: &'a SchemaContent,
-    /// The schema that the rules check, in parsed form.
-    pub schema: &'a Schema,
-    /// The lint warnings and data losses from comparing the schema with the subject's earlier versions. Only `Lint`
-    /// rules use them.
-    pub change: &'a ReviewedChange,
-    /// Whether the schema is being registered with `force`, which turns the errors of a `Lint` rule into warnings if
-    /// the rule has `allow_force`.
-    pub is_forced: bool,
-}
 
 /// The violations that [`evaluate`] found in a schema, and whether the rules ran out of their budget of work.
 #[derive(Debug)]
@@ -205,10 +189,10 @@ impl SchemaViews<'_> {
     }
 
     fn outline(&mut self, budget: &mut Budget) -> Result<&Value, Undecided> {
-        let content = self.input.content;
+        let input = self.input;
         let outline = match self.outline.take() {
             Some(outline) => outline,
-            None => view_json::outline(self.view(budget)?, content, budget)?,
+            None => view_json::outline(self.view(budget)?, input, budget)?,
         };
         Ok(self.outline.insert(outline))
     }

@@ -18,6 +18,7 @@ mod cel_rule;
 mod check;
 mod config;
 mod evaluation;
+mod input;
 mod json_schema;
 mod lint;
 mod pattern;
@@ -26,7 +27,8 @@ mod view;
 mod view_json;
 mod violation;
 
-pub use evaluation::{RuleInput, RuleResults, evaluate, verify};
+pub use evaluation::{RuleResults, evaluate, verify};
+pub use input::RuleInput;
 pub use lint::{ReviewedChange, checks_for};
 pub use presets::{PRESETS, Preset};
 pub use violation::Violation;

@@ -55,8 +55,20 @@ pub static PRESETS: &[Preset] = &[
     Preset {
         name: "owned",
         rule_type: ContentRuleType::Cel,
-        config: r#"{"expression":"'owner' in schema.metadata.properties","message":"the metadata need the property owner"}"#,
-        description: "The metadata name an owner",
+        config: concat!(
+            r#"{"expression":"has(schema.owner) || 'owner' in schema.metadata.properties","#,
+            r#""message":"the configuration needs the option owner, or the metadata need the property owner"}"#
+        ),
+        description: "The configuration or the metadata name an owner",
+    },
+    Preset {
+        name: "owned-new-subjects",
+        rule_type: ContentRuleType::Cel,
+        config: concat!(
+            r#"{"expression":"!has(schema.firstVersion) || has(schema.owner) || 'owner' in schema.metadata.properties","#,
+            r#""message":"a new subject needs the option owner in its configuration, or the property owner in its metadata"}"#
+        ),
+        description: "A new subject has an owner; existing subjects need none",
     },
     Preset {
         name: "pascal-case-types",

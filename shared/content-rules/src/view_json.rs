@@ -1,6 +1,7 @@
 //! Converts a schema to the JSON values that content rules in CEL and JSON Schema are applied to
 //! (`docs/guides/content-rules.md`, "The outline").
 
+use crate::input::RuleInput;
 use crate::view::{Entry, SchemaView};
 use crate::violation::Undecided;
 use registrar_formats::advice::Cardinality;
@@ -16,7 +17,8 @@ const STEPS_PER_BYTE: usize = 8;
 
 /// Describes a schema as JSON, with its name, types, fields, references and metadata. CEL rules see the result as
 /// `schema`. A member without a value is left out, so that a rule can test for it with `has` or `required`.
-pub(crate) fn outline(view: &SchemaView, content: &SchemaContent, budget: &mut Budget) -> Result<Value, Undecided> {
+pub(crate) fn outline(view: &SchemaView, input: RuleInput<'_>, budget: &mut Budget) -> Result<Value, Undecided> {
+    let content = input.content;
     budget.spend((view.types.len() + view.fields.len()) * STEPS_PER_ENTRY)?;
     let references = content.references.iter();
     let references = references.map(|one| json!({ "name": one.name, "subject": one.subject, "version": one.version }));
@@ -36,6 +38,8 @@ pub(crate) fn outline(view: &SchemaView, content: &SchemaContent, budget: &mut B
         "fields": view.fields.iter().map(|one| field(one, content.schema_type)).collect::<Value>(),
         "references": references.collect::<Value>(),
         "metadata": metadata(content.metadata.as_ref().unwrap_or(&Metadata::default())),
+        "owner": input.owner,
+        "firstVersion": input.is_first_version.then_some(true),
         "rules": rules.collect::<Value>(),
     })))
 }

@@ -10,7 +10,7 @@ pub(crate) struct NameTree {
     pub(crate) nodes: Vec<NameNode>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct NameNode {
     /// Whether the node is a named type or a field. `None` for a namespace or a package.
     pub(crate) kind: Option<EntityKind>,
@@ -35,6 +35,18 @@ impl NameTree {
         let tags = Vec::new();
         self.nodes.push(NameNode { kind, name, segment: None, parent, record, docs, tags });
         at
+    }
+
+    /// Adds all nodes of `other` after those of this tree.
+    pub(crate) fn append(&mut self, other: &Self) {
+        let offset = self.nodes.len();
+        let moved = |index: Option<usize>| index.map(|index| index + offset);
+        let nodes = other.nodes.iter();
+        self.nodes.extend(nodes.map(|node| NameNode {
+            parent: moved(node.parent),
+            record: moved(node.record),
+            ..node.clone()
+        }));
     }
 
     pub(crate) fn describe(&mut self, at: usize, doc: Option<&str>, tags: Vec<String>) {

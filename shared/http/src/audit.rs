@@ -137,6 +137,7 @@ pub(crate) fn show_event(AuditEvent { id, author, effect }: &AuditEvent) -> api:
         before: effect.before.map(|hash| hash.to_string().into()),
         after: effect.after.map(|hash| hash.to_string().into()),
         detail: effect.detail.as_deref().map(Cow::Borrowed),
+        owner: effect.owner.as_deref().map(Cow::Borrowed),
         unauthorized: effect.is_unauthorized,
         request_id: Cow::Borrowed(&author.request_id),
     }

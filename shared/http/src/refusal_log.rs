@@ -108,6 +108,10 @@ impl Entries {
         })
     }
 
+    pub(crate) fn all(&self) -> impl Iterator<Item = (&Subject, &RefusedRequest)> {
+        self.all.iter().map(|one| (&one.subject, &one.request))
+    }
+
     pub(crate) fn of(&self, subject: &Subject) -> Vec<RefusedRequest> {
         self.all.iter().rev().filter(|one| one.subject == *subject).map(|one| one.request.clone()).collect()
     }

@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use flate2::read::GzDecoder;
 use registrar_http::{DAY_MILLIS, KEY_USE};
 use registrar_model::{ContextName, Guid, SchemaId, Subject};
-use registrar_store::{FetchKind, FetchedSchema, KeyId, LastFetch, RefusalNote, Store};
+use registrar_store::{Fetch, FetchKind, FetchedSchema, KeyId, RefusalNote, Store};
 use serde_json::Value;
 use std::collections::HashSet;
 use std::io::{BufReader, Read};
@@ -26,7 +26,7 @@ pub(crate) async fn note(store: &Store, event: &Value) -> Result<(), String> {
     }
     let fetches: Vec<_> = lines.iter().filter_map(|fields| fetch(fields, today)).collect();
     for fetches in fetches.chunks(SIDE_BY_SIDE) {
-        let writes = fetches.iter().map(|(schema, fetch)| store.note_fetch(schema, fetch));
+        let writes = fetches.iter().map(|(fetch, principal, day)| store.note_fetch(fetch, principal, *day));
         futures_util::future::try_join_all(writes).await.map_err(|error| error.to_string())?;
     }
     for refusal in lines.iter().filter_map(refusal).collect::<Vec<_>>() {
@@ -68,7 +68,8 @@ fn uses(lines: &[Value], today: u64) -> HashSet<(KeyId, u64)> {
     lines.iter().filter_map(|fields| KeyId::parse(fields["key_id"].as_str()?).zip(day(fields, today))).collect()
 }
 
-fn fetch(fields: &Value, today: u64) -> Option<(FetchedSchema, LastFetch)> {
+/// Returns the fetch that a log line reports, with its principal and its day.
+fn fetch(fields: &Value, today: u64) -> Option<(Fetch, String, u64)> {
     let schema = match fields["guid"].as_str() {
         Some(guid) => FetchedSchema::Guid(Guid::parse(guid)?),
         None => {
@@ -77,7 +78,8 @@ fn fetch(fields: &Value, today: u64) -> Option<(FetchedSchema, LastFetch)> {
     };
     let principal = fields["principal"].as_str()?.to_owned();
     let kind = FetchKind::parse(fields["kind"].as_str()?)?;
-    Some((schema, LastFetch { principal, kind, day: day(fields, today)? }))
+    let subject = fields["subject"].as_str().map(Subject::parse);
+    Some((Fetch { schema, kind, subject }, principal, day(fields, today)?))
 }
 
 #[cfg(test)]

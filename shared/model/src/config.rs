@@ -35,11 +35,21 @@ pub struct Config {
     pub override_rule_set: Option<RuleSet>,
     /// Whether a new version may read old values as other ones, because all consumers use the writer's schema.
     pub allow_misread_values: Option<bool>,
+    /// The team or person that is responsible. Unlike a metadata property, it is no part of any version or id.
+    pub owner: Option<String>,
     /// Which of the missing members come from the wider scopes.
     pub inheritance: Inheritance,
 }
 
 impl Config {
+    /// The most bytes that the name of an owner may have.
+    pub const MAX_OWNER_BYTES: usize = 200;
+
+    /// Whether `name` may be the option `owner`. Lists and audit events show that on one line.
+    pub fn is_owner(name: &str) -> bool {
+        name.len() <= Self::MAX_OWNER_BYTES && !name.contains(char::is_control)
+    }
+
     /// Returns the subject for which the configured subject is an alias. An empty name counts as no alias.
     pub fn alias(&self) -> Option<&str> {
         self.alias.as_deref().filter(|alias| !alias.is_empty())
@@ -87,6 +97,7 @@ pub struct ConfigUpdate {
     pub default_rule_set: Update<RuleSet>,
     pub override_rule_set: Update<RuleSet>,
     pub allow_misread_values: Update<bool>,
+    pub owner: Update<String>,
     /// The options that are not inherited.
     pub opt_outs: Update<ConfigOptions>,
 }
@@ -107,6 +118,7 @@ impl ConfigUpdate {
             ConfigOption::DefaultRuleSet => self.default_rule_set != Update::Keep,
             ConfigOption::OverrideRuleSet => self.override_rule_set != Update::Keep,
             ConfigOption::AllowMisreadValues => self.allow_misread_values != Update::Keep,
+            ConfigOption::Owner => self.owner != Update::Keep,
         }
     }
 
@@ -124,7 +136,7 @@ impl ConfigUpdate {
         }
     }
 
-    /// Returns the configuration `old` with this update applied. A blank alias or compatibility group becomes `None`
+    /// Returns the configuration `old` with this update applied. A blank alias, compatibility group or owner becomes `None`
     /// (rest-api.md §3.9).
     pub fn apply(self, old: Config) -> Config {
         let is_text = |text: &String| !text.trim().is_empty();
@@ -144,6 +156,7 @@ impl ConfigUpdate {
             default_rule_set: self.default_rule_set.apply(old.default_rule_set),
             override_rule_set: self.override_rule_set.apply(old.override_rule_set),
             allow_misread_values: self.allow_misread_values.apply(old.allow_misread_values),
+            owner: self.owner.apply(old.owner).filter(is_text),
             inheritance: Inheritance::default(),
         };
         Config { inheritance: Inheritance::AllBut(opt_outs.iter().filter(|&option| !new.has(option)).collect()), ..new }

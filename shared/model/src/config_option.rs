@@ -20,6 +20,7 @@ pub enum ConfigOption {
     DefaultRuleSet,
     OverrideRuleSet,
     AllowMisreadValues,
+    Owner,
 }
 
 impl ConfigOption {
@@ -46,12 +47,13 @@ impl ConfigOption {
             Self::DefaultRuleSet => "defaultRuleSet",
             Self::OverrideRuleSet => "overrideRuleSet",
             Self::AllowMisreadValues => "allowMisreadValues",
+            Self::Owner => "owner",
         }
     }
 
     /// Whether only registrar has this option. Neither Confluent's tools nor the releases up to 0.13.0 know it.
     pub fn is_extension(self) -> bool {
-        self == Self::AllowMisreadValues
+        matches!(self, Self::AllowMisreadValues | Self::Owner)
     }
 
     /// Whether the top level gave this option to the configured subjects of all contexts, up to registrar 0.13.0 and

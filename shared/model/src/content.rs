@@ -73,6 +73,18 @@ pub struct SchemaContent {
     pub rule_set: Option<RuleSet>,
 }
 
+impl SchemaContent {
+    /// Returns the owners of a version with this content: the `configured` owner of its subject, or else those that its
+    /// metadata name.
+    #[doc(hidden)]
+    pub fn owners(&self, configured: Option<&str>) -> Vec<String> {
+        match configured {
+            Some(owner) => vec![owner.to_owned()],
+            None => self.metadata.iter().flat_map(Metadata::owners).map(str::to_owned).collect(),
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

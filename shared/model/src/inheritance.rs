@@ -124,6 +124,7 @@ impl Config {
             ConfigOption::DefaultRuleSet => self.default_rule_set == other.default_rule_set,
             ConfigOption::OverrideRuleSet => self.override_rule_set == other.override_rule_set,
             ConfigOption::AllowMisreadValues => self.allow_misread_values == other.allow_misread_values,
+            ConfigOption::Owner => self.owner == other.owner,
         }
     }
 
@@ -141,6 +142,7 @@ impl Config {
             ConfigOption::DefaultRuleSet => self.default_rule_set.clone_from(&from.default_rule_set),
             ConfigOption::OverrideRuleSet => self.override_rule_set.clone_from(&from.override_rule_set),
             ConfigOption::AllowMisreadValues => self.allow_misread_values = from.allow_misread_values,
+            ConfigOption::Owner => self.owner.clone_from(&from.owner),
         }
     }
 

@@ -19,6 +19,9 @@ impl VersionState {
     /// All states that a version can have.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
+    /// The most bytes of the note that a deprecated or disabled version can have.
+    pub const MAX_NOTE_BYTES: usize = 500;
+
     /// Reads the name of a state in any case.
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|state| state.name().eq_ignore_ascii_case(text))

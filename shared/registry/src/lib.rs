@@ -45,6 +45,7 @@ pub use associations::{
 };
 pub use backup::{Authorship, InventoryPage, RestoredAttributes};
 pub use content_rules::ContentRuleError;
+pub use content_rules::RuleTrial;
 pub use drafts::{DraftError, MAX_DRAFTS};
 pub use error::{DeniedOperation, InvalidMode, InvalidSchema, Limit, RegistryError, RequestExcerpt};
 pub use exporters::{
@@ -62,6 +63,7 @@ pub use reading::{
     FoundVersion, Importer, ImporterCursor, ImporterPage, ImportersQuery, ImportingVersions, ListedOwners, OwnSettings,
     SchemaAddress, SearchQuery, SubjectDetails, UsedVersion, WholeSchema,
 };
+pub use reading::{PrincipalUsage, SchemaUse, UsingVersion};
 pub use registering::{AssumedLive, PendingSchema, PendingWrites, Validation, ViolationLog};
 pub use registrar_content_rules::{PRESETS, Preset, Violation};
 pub use registry::Registry;

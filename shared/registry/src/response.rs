@@ -31,6 +31,8 @@ pub struct VersionedSchema {
     pub tagged: Vec<TaggedEntity>,
     /// The principal that registered the version, if that is known.
     pub created_by: Option<Box<str>>,
+    /// The note of a deprecated or disabled version. A lookup that does not read the version lacks it.
+    pub state_note: Option<Box<str>>,
 }
 
 /// The response to a registration (rest-api.md §3.8).

@@ -66,7 +66,7 @@ pub use feed::{
     DeadLetter, FeedCursor, FeedEntry, FeedError, FeedHead, FeedNotifier, FeedPage, Notified, Progress, ask_consumer,
     forget_consumer, switch_feed,
 };
-pub use fetches::{FetchKind, FetchedSchema, LastFetch};
+pub use fetches::{Fetch, FetchKind, FetchedSchema, LastFetch, SubjectDigest};
 pub use inventory::InventoryItem;
 pub use key_registry::{DekItem, KekItem, MAX_DEK_BYTES, remove_kek, set_deks, set_kek};
 pub use keyring::{DataKey, KeyError, Keyring};

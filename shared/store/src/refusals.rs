@@ -4,7 +4,7 @@
 //! schema fetches, because older releases accept unknown items under that prefix.
 
 use crate::audit::EXPIRES;
-use crate::protocol::key::escape;
+use crate::protocol::key::{escape, unescape};
 use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Change, Edit, Item, Range};
 use crate::{Key, Plan, PlanName, Store, StoreError};
@@ -69,6 +69,31 @@ impl Store {
             }
         }
         Ok(found)
+    }
+
+    /// Reads the refused requests about all subjects, in the order of their names, and passes each to `visit` with its
+    /// subject, its description and its count. Returns false if it has stopped after about `limit` of them.
+    pub async fn visit_refusals(
+        &self,
+        limit: usize,
+        mut visit: impl FnMut(Subject, &str, u64),
+    ) -> Result<bool, StoreError> {
+        let mut after = None;
+        for _ in 0..limit.div_ceil(PAGE) {
+            let items =
+                self.query(Range { after, limit: Some(PAGE), ..Range::all(REFUSALS_PK.to_owned(), "") }).await?;
+            for item in &items {
+                if !self.has_expired(item)? {
+                    let subject = Subject::parse(&unescape(item.sort_key().split('#').next().unwrap_or_default()));
+                    visit(subject, Attributes::of(item).text(REQUEST)?, Attributes::of(item).count(COUNT)?);
+                }
+            }
+            if items.len() < PAGE {
+                return Ok(true);
+            }
+            after = items.last().map(|last| last.sort_key().to_owned());
+        }
+        Ok(false)
     }
 
     /// Removes the expired records of refused requests, for a table that does not expire items by itself.

@@ -7,7 +7,7 @@ use crate::version::{tidy_metadata, tidy_rules};
 use registrar_client::view::NOT_INHERITED;
 use serde_json::Value;
 
-pub(crate) const MEMBERS: [&str; 15] = [
+pub(crate) const MEMBERS: [&str; 16] = [
     "alias",
     "aliasForDeks",
     "normalize",
@@ -22,6 +22,7 @@ pub(crate) const MEMBERS: [&str; 15] = [
     "defaultRuleSet",
     "overrideRuleSet",
     "allowMisreadValues",
+    "owner",
     NOT_INHERITED,
 ];
 

@@ -43,6 +43,8 @@ pub(crate) struct StoredVersion {
     pub(crate) deleted: bool,
     #[serde(default, skip_serializing_if = "StoredState::is_enabled")]
     pub(crate) state: StoredState,
+    #[serde(rename = "stateNote", skip_serializing_if = "Option::is_none")]
+    pub(crate) note: Option<String>,
     #[serde(flatten)]
     pub(crate) content: Content,
 }
@@ -55,7 +57,12 @@ impl StoredVersion {
 
     /// Returns whether both versions have the same id, content and state, and either both or neither are soft-deleted.
     pub(crate) fn agrees_with(&self, other: &Self) -> bool {
-        self.is_same_schema(other) && (self.deleted, self.state) == (other.deleted, other.state)
+        self.is_same_schema(other) && self.deleted == other.deleted && self.has_state_of(other)
+    }
+
+    /// Returns whether both versions have the same state and the same note.
+    pub(crate) fn has_state_of(&self, other: &Self) -> bool {
+        self.state == other.state && self.note == other.note
     }
 
     /// Returns whether the version is neither soft-deleted nor disabled.
@@ -115,6 +122,7 @@ impl NamedVersion {
             guid: typed.guid.map(Into::into),
             deleted: typed.deleted.unwrap_or(false),
             state: json.get("state").map(StoredState::deserialize).transpose()?.unwrap_or_default(),
+            note: typed.state_note.map(Into::into),
             content: Content::of(&typed.schema_type, typed.references, typed.schema.into(), &json)?,
         };
         Ok(Self { subject: typed.subject.into(), version: typed.version, stored })

@@ -18,6 +18,7 @@ pub struct ScopeConfig {
     normalize: Option<bool>,
     validate_new_schemas: Option<bool>,
     allow_misread_values: Option<bool>,
+    owner: Option<String>,
     alias: Option<String>,
     alias_for_deks: Option<String>,
     /// The options of [`ConfigRules::OPTIONS`] that are set, as the registry has sent them. They are parsed only on
@@ -44,6 +45,7 @@ impl ScopeConfig {
             normalize: json["normalize"].as_bool(),
             validate_new_schemas: json["validateNewSchemas"].as_bool(),
             allow_misread_values: json["allowMisreadValues"].as_bool(),
+            owner: json["owner"].as_str().map(str::to_owned),
             alias: alias("alias"),
             alias_for_deks: alias("aliasForDeks"),
             rule_options: set_options.map(|option| (option.to_owned(), json[option].clone())).collect(),
@@ -105,6 +107,11 @@ impl ScopeConfig {
     /// Returns whether a new version may read old values as other ones, which it may not by default.
     pub fn allows_misread_values(&self) -> bool {
         self.allow_misread_values.unwrap_or(false)
+    }
+
+    /// Returns the option `owner`, which only a registrar has.
+    pub fn owner(&self) -> Option<&str> {
+        self.owner.as_deref()
     }
 
     /// Returns the compatibility policy for JSON Schema, if the configuration names one that is known here.

@@ -28,6 +28,8 @@ fn found_within(steps: u64, rules: &[ContentRule], schema_type: SchemaType, text
     let text = schema.text().to_owned();
     let content = SchemaContent { schema_type, text, references: Vec::new(), metadata: None, rule_set: None };
     let trial = RuleInput {
+        owner: None,
+        is_first_version: false,
         subject: &Subject::parse(":.c:s"),
         content: &content,
         schema: &schema,

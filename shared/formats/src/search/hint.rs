@@ -95,11 +95,17 @@ impl SearchTerms {
     /// filter of the schema's words. If not, [`SearchTerms::matches`] would find nothing in it. A filter cannot
     /// prove that a schema has a word, so a negated term rules nothing out here, unless it is about the subject.
     pub fn may_match(&self, subject: &str, hint: &[u8]) -> bool {
+        self.may_match_with_any_owner(subject, hint) && self.of(TermKind::Owner).all(|term| may_have(hint, term))
+    }
+
+    /// Judges as [`SearchTerms::may_match`] does, but passes each term `owner:`. A configured owner is not in the hint.
+    pub fn may_match_with_any_owner(&self, subject: &str, hint: &[u8]) -> bool {
         if self.negated_of(TermKind::Subject).any(|term| term.names(subject)) {
             return false;
         }
         self.wanted.iter().all(|term| match term.kind {
             TermKind::Subject => term.names(subject),
+            TermKind::Owner => true,
             TermKind::Word => may_have(hint, term) || term.is_in(subject),
             _ => may_have(hint, term),
         })

@@ -1,9 +1,11 @@
 //! Decides whether a schema matches the terms of a search, and which of its types and fields do.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use registrar_model::SchemaContent;
 
+use super::imports::ImportedNames;
 use super::path_pattern::{PathPatterns, PathSteps};
 use super::searched::{name_tree, owners, tags_by_path};
 use super::terms::{SearchTerms, Term, TermKind};
@@ -23,8 +25,20 @@ pub struct Matches {
     pub shown: Vec<MatchedEntity>,
     /// The number of matching types and fields, including those that `shown` leaves out.
     pub count: usize,
-    /// The values of the schema's metadata properties `owner` and `owner_…`, except those that are marked as sensitive.
+    /// The subject's configured owner, or else the values of the metadata properties `owner` and `owner_…` that are not
+    /// marked as sensitive.
     pub owners: Vec<String>,
+}
+
+/// What a search knows of a version besides its content.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Surroundings<'a> {
+    /// The name of the subject, without its context.
+    pub subject: &'a str,
+    /// The subject's configured owner. For the term `owner:`, it replaces the owners in the metadata.
+    pub owner: Option<&'a str>,
+    /// The imported schemas whose types and fields count as the version's own.
+    pub imports: &'a [Arc<ImportedNames>],
 }
 
 /// A named type or a field of a schema that matches a search.
@@ -56,7 +70,17 @@ impl SearchTerms {
     /// # Errors
     /// [`SchemaError`] if the text cannot be read, or if its paths take too long to compare.
     pub fn matches(&self, subject: &str, content: &SchemaContent) -> Result<Option<Matches>, SchemaError> {
-        self.matches_counting(subject, content, &mut PathSteps::default())
+        self.matches_counting(Surroundings { subject, ..Surroundings::default() }, content, &mut PathSteps::default())
+    }
+
+    /// Whether the terms `subject:` and `owner:` hold for a subject of this name and with these owners.
+    pub fn admits(&self, subject: &str, owners: &[impl AsRef<str>]) -> bool {
+        let is_owner = |term: &Term| owners.iter().any(|owner| term.names(owner.as_ref()));
+        let is_subject = |term: &Term| term.names(subject);
+        let is_wanted = self.of(TermKind::Subject).all(is_subject) && self.of(TermKind::Owner).all(is_owner);
+        let is_excluded =
+            self.negated_of(TermKind::Subject).any(is_subject) || self.negated_of(TermKind::Owner).any(is_owner);
+        is_wanted && !is_excluded
     }
 
     /// Returns the types and fields that the terms find in a schema, with exact names first, or `None` unless all terms
@@ -66,25 +90,22 @@ impl SearchTerms {
     /// The errors of [`SearchTerms::matches`].
     pub fn matches_counting(
         &self,
-        subject: &str,
+        Surroundings { subject, owner, imports }: Surroundings<'_>,
         content: &SchemaContent,
         steps: &mut PathSteps,
     ) -> Result<Option<Matches>, SchemaError> {
-        let is_owner = |term: &Term| owners(content).any(|owner| term.names(owner));
-        let is_subject = |term: &Term| term.names(subject);
-        let is_wanted = self.of(TermKind::Subject).all(is_subject) && self.of(TermKind::Owner).all(is_owner);
-        let is_excluded =
-            self.negated_of(TermKind::Subject).any(is_subject) || self.negated_of(TermKind::Owner).any(is_owner);
-        if !is_wanted || is_excluded {
+        let owners = content.owners(owner);
+        if !self.admits(subject, &owners) {
             return Ok(None);
         }
-
-        let owners = owners(content).map(str::to_owned).collect();
         if !self.needs_text() {
             return Ok(Some(Matches { owners, ..Matches::default() }));
         }
 
-        let tree = name_tree(content)?;
+        let mut tree = name_tree(content)?;
+        for import in imports {
+            tree.append(&import.0);
+        }
         let mut judge = EntityJudge { tree: &tree, content, steps };
         let Some(mut entities) = judge.select_entities(self)? else { return Ok(None) };
         let Some(mut exact_matches) = judge.match_words(self, subject, &mut entities)? else { return Ok(None) };

@@ -18,6 +18,7 @@
 //! ```
 
 mod hint;
+mod imports;
 mod matching;
 mod path_pattern;
 mod searched;
@@ -25,7 +26,8 @@ mod terms;
 mod words;
 
 pub use hint::{MAX_HINT_BYTES, hint_of};
-pub use matching::{MatchedEntity, Matches};
+pub use imports::ImportedNames;
+pub use matching::{MatchedEntity, Matches, Surroundings};
 pub(crate) use path_pattern::PathProgress;
 pub use path_pattern::{PathPatterns, PathSteps};
 pub use terms::{BadTerms, SearchTerms};

@@ -113,8 +113,18 @@ impl SearchTerms {
         self.negated.iter().filter(move |term| term.kind == kind)
     }
 
+    /// Whether a term asks for a tag or a field, which an imported type may have.
+    pub fn reaches_imports(&self) -> bool {
+        self.wanted.iter().chain(&self.negated).any(|term| matches!(term.kind, TermKind::Tag | TermKind::Field))
+    }
+
+    /// Whether a negated term is about the schema's text, so that further types and fields could end a match.
+    pub fn negates_text(&self) -> bool {
+        self.negated.iter().any(|term| !matches!(term.kind, TermKind::Subject | TermKind::Owner))
+    }
+
     /// Whether a term needs the schema's text, and not only its subject and owners.
-    pub(super) fn needs_text(&self) -> bool {
+    pub fn needs_text(&self) -> bool {
         self.wanted.iter().chain(&self.negated).any(|term| !matches!(term.kind, TermKind::Subject | TermKind::Owner))
     }
 }

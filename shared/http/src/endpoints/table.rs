@@ -172,6 +172,7 @@ pub static ROUTES: &[&Route] = &[
     &webhooks::DEAD_LETTERS,
     &webhooks::RESEND,
     &usage::GET,
+    &super::usage::principal::GET,
     &super::usage::refusals::LIST,
 ];
 

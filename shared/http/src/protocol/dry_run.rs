@@ -13,11 +13,15 @@ pub(crate) static DRY_RUN: Parameter = flag("dryRun", "Whether the request is on
 pub(crate) static NO_DRY_RUN: Parameter =
     flag("dryRun", "Refused with 400 unless it is `false`: the dry run is `POST /subjects/{subject}/validate`.");
 
-/// Refuses a write that asks for `dryRun` if its route does not declare [`DRY_RUN`]. Any value other than `false` asks
-/// for a dry run, even a misspelt one.
+/// Whether a request asks for a dry run. Any value other than `false` does, even a misspelt one.
+pub(crate) fn is_asked(query: &Query) -> bool {
+    query.all(&DRY_RUN).any(|value| !value.eq_ignore_ascii_case("false"))
+}
+
+/// Refuses a write that asks for `dryRun` if its route does not declare [`DRY_RUN`].
 pub(crate) fn refuse_unsupported(declared: &[&Parameter], query: &Query) -> Result<(), RequestError> {
     let declares = |parameter: &Parameter| declared.iter().any(|one| std::ptr::eq(*one, parameter));
-    if query.all(&DRY_RUN).all(|value| value.eq_ignore_ascii_case("false")) || declares(&DRY_RUN) {
+    if !is_asked(query) || declares(&DRY_RUN) {
         return Ok(());
     }
 

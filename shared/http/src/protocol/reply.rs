@@ -16,7 +16,7 @@ use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use registrar_api::ErrorBody;
 use registrar_metrics::{Label, Metric};
 use registrar_registry::SettingStamp;
-use registrar_store::{FetchKind, FetchedSchema};
+use registrar_store::Fetch;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime};
 
@@ -32,13 +32,6 @@ pub(crate) trait ReplyOptions {
     fn gzip(&self) -> bool;
     /// Whether the registry runs without authentication.
     fn is_open(&self) -> bool;
-}
-
-/// The schema that a response delivers to its client, for the record of which schemas are in use.
-#[derive(Clone, Hash)]
-pub(crate) struct Fetch {
-    pub(crate) schema: FetchedSchema,
-    pub(crate) kind: FetchKind,
 }
 
 #[derive(Clone)]

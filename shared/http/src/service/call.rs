@@ -15,7 +15,6 @@ use crate::protocol::parameters::SUBJECT;
 use crate::protocol::path::Params;
 use crate::protocol::query::Query;
 use crate::protocol::read::{Body, BodyError, parse};
-use crate::protocol::reply::Fetch;
 use crate::protocol::request_error::RequestError;
 use crate::protocol::response_limit::ResponseRoom;
 use crate::protocol::state_headers::StateHeaders;
@@ -24,10 +23,10 @@ use futures_util::lock::Mutex;
 use registrar_api::to_json;
 use registrar_formats::json_extent;
 use registrar_formats::json_text::Value;
-use registrar_model::{ContextName, DatedState, SchemaId, Subject, Version, VersionSpec};
+use registrar_model::{DatedState, SchemaId, Subject, Version, VersionSpec};
 use registrar_registry::{ClientRules, SchemaRequest};
 use registrar_registry::{PageRequest, Paged, Registry, RegistryError, SettingStamp};
-use registrar_store::{FetchKind, FetchedSchema};
+use registrar_store::{Fetch, FetchKind, FetchedSchema};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
@@ -226,15 +225,16 @@ impl HandlerOutput {
         Self { body: body.into(), next: None, state: None, stamp: None, warning: None, fetch: None }
     }
 
-    /// Marks the response as delivering this schema, so that the client's use of it can be recorded.
-    pub(crate) fn using(self, schema: FetchedSchema, kind: FetchKind) -> Self {
-        Self { fetch: Some(Fetch { schema, kind }), ..self }
+    /// Marks the response as delivering this schema, so that the client's use of it can be recorded. `subject` is the
+    /// one that the request has named.
+    pub(crate) fn using(self, schema: FetchedSchema, kind: FetchKind, subject: Option<Subject>) -> Self {
+        Self { fetch: Some(Fetch { schema, kind, subject }), ..self }
     }
 
     /// Marks the response as delivering a schema id that was asked for by subject. Producers ask in that way, so the
     /// usage record counts it as a use of the schema for writing messages.
-    pub(crate) fn using_id(self, context: &ContextName, id: SchemaId) -> Self {
-        self.using(FetchedSchema::Id(context.clone(), id), FetchKind::Write)
+    pub(crate) fn using_id(self, subject: &Subject, id: SchemaId) -> Self {
+        self.using(FetchedSchema::Id(subject.context().clone(), id), FetchKind::Write, Some(subject.clone()))
     }
 
     /// Makes the response's `ETag` identify the stored setting, so that a write can name it in `If-Match`.

@@ -2,13 +2,13 @@
 //! principal, and it is stored later.
 
 use crate::auth::{Caller, DAY_MILLIS, KEY_USE};
-use crate::protocol::reply::{Fetch, Reply};
+use crate::protocol::reply::Reply;
 use crate::{HttpService, RouteSet, UiUser};
 use futures_util::future::BoxFuture;
 use http::request::Parts;
 use registrar_access::AuthMethod;
 use registrar_api::UNCOUNTED_HEADER;
-use registrar_store::{ByteCache, FetchedSchema, LastFetch};
+use registrar_store::{ByteCache, Fetch, FetchedSchema};
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -27,7 +27,8 @@ const SIDE_BY_SIDE: usize = 16;
 pub(crate) struct FetchNotes {
     /// The last day on which each fetch was recorded, keyed by the hash of its schema, kind and principal.
     last_noted_day: ByteCache<u64, u64>,
-    pending: Mutex<Vec<(FetchedSchema, LastFetch)>>,
+    /// Each fetch with its principal and its day.
+    pending: Mutex<Vec<(Fetch, String, u64)>>,
     /// The last day on which this process made sure that the table has a start date for the record of schema fetches.
     /// It checks daily, because a process that records no fetches may remove that date at any time.
     begun_on: AtomicU64,
@@ -38,17 +39,19 @@ impl FetchNotes {
         Self { last_noted_day: ByteCache::new(NOTED_BYTES), pending: Mutex::default(), begun_on: AtomicU64::new(0) }
     }
 
-    fn pending(&self) -> MutexGuard<'_, Vec<(FetchedSchema, LastFetch)>> {
+    fn pending(&self) -> MutexGuard<'_, Vec<(Fetch, String, u64)>> {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl HttpService {
     /// Records that the caller uses the schema in a reply, if usage is recorded. The note is queued for the table, or
-    /// logged if this process may not write. That happens once a day for each schema, principal and kind of use.
+    /// logged if this process may not write. That happens once a day for each schema, subject, principal and kind of use.
     /// Requests of the web UI, and those with the header `x-registrar-uncounted`, are not recorded.
     pub(super) fn note_fetch(&self, reply: &Reply, caller: Option<&Caller>, parts: &Parts) {
-        let (Some(notes), Some(fetch @ Fetch { schema, kind })) = (&self.shared.fetches, reply.fetch()) else { return };
+        let (Some(notes), Some(fetch @ Fetch { schema, kind, subject })) = (&self.shared.fetches, reply.fetch()) else {
+            return;
+        };
         let principal = caller.map_or(AuthMethod::Anonymous.name(), |caller| caller.permissions.principal.name());
 
         // One note a day is enough for each principal and fetch.
@@ -68,13 +71,14 @@ impl HttpService {
             if pending.len() >= MAX_PENDING {
                 return;
             }
-            pending.push((schema.clone(), LastFetch { principal: principal.to_owned(), kind: *kind, day }));
+            pending.push((fetch.clone(), principal.to_owned(), day));
         } else {
             let (context, id, guid) = match schema {
                 FetchedSchema::Id(context, id) => (Some(context.as_str()), Some(id.get()), None),
                 FetchedSchema::Guid(guid) => (None, None, Some(display(guid))),
             };
-            tracing::info!(target: KEY_USE, context, id, guid, kind = kind.name(), principal, day, "a schema was fetched");
+            let subject = subject.as_ref().map(ToString::to_string);
+            tracing::info!(target: KEY_USE, context, id, guid, subject, kind = kind.name(), principal, day, "a schema was fetched");
         }
         notes.last_noted_day.insert(key, day, 0);
     }
@@ -133,7 +137,7 @@ impl HttpService {
             if batch.is_empty() {
                 return Ok(());
             }
-            let writes = batch.iter().map(|(schema, fetch)| store.note_fetch(schema, fetch));
+            let writes = batch.iter().map(|(fetch, principal, day)| store.note_fetch(fetch, principal, *day));
             futures_util::future::try_join_all(writes).await?;
             let mut pending = notes.pending();
             if pending.starts_with(&batch) {

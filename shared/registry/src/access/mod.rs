@@ -10,5 +10,6 @@ mod permissions;
 mod policy_filter;
 
 pub use administration::{RestoredKey, Rotation};
+pub(crate) use audit::audited_owner;
 pub use permissions::{Forbidden, HiddenId, Permissions};
 pub(crate) use policy_filter::PolicyFilter;

@@ -423,5 +423,6 @@ fn schema(subject: &Subject, registered: &Registered) -> VersionedSchema {
         state,
         tagged: Vec::new(),
         created_by: None,
+        state_note: None,
     }
 }

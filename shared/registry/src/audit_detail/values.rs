@@ -23,6 +23,7 @@ impl Audited for Config {
         values.add("compatibilityPolicy", self.policy.map(Policy::name));
         values.add("compatibilityGroup", self.compatibility_group.as_ref());
         values.add("allowMisreadValues", self.allow_misread_values);
+        values.add("owner", self.owner.as_ref());
         values.add("notInherited", list(self.opt_outs().iter().map(ConfigOption::name)));
 
         add_metadata(values, "defaultMetadata", self.default_metadata.as_ref());

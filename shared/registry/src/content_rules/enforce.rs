@@ -61,16 +61,29 @@ impl Registry {
 
         let content = &candidate.content;
         let schema = candidate.schema()?;
-        let trial = RuleInput { subject: &state.subject, content, schema, change: &change, is_forced };
+        let owner = self.pending.as_ref().and_then(|pending| pending.owner.as_deref()).or(state.owner());
+        let is_first_version = state.head.total == 0;
+        let trial =
+            RuleInput { subject: &state.subject, owner, is_first_version, content, schema, change: &change, is_forced };
+        Ok(counted(self.apply_rules(&rules, trial, candidate.form.bytes()).await))
+    }
+
+    /// Returns the violations of `rules` in a schema that has `bytes` with its imports.
+    pub(super) async fn apply_rules(
+        &self,
+        rules: &[ContentRule],
+        trial: RuleInput<'_>,
+        bytes: usize,
+    ) -> Vec<Violation> {
         let steps = self.settings.max_check_steps;
-        let light_steps = self.light_steps(candidate.form.bytes());
-        let light = evaluate(&rules, trial, steps.min(light_steps));
+        let light_steps = self.light_steps(bytes);
+        let light = evaluate(rules, trial, steps.min(light_steps));
         if !light.is_out_of_steps || steps <= light_steps {
-            return Ok(counted(light.violations));
+            return light.violations;
         }
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        Ok(counted(evaluate(&rules, trial, steps).violations))
+        evaluate(rules, trial, steps).violations
     }
 }
 

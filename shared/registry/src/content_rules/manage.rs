@@ -37,14 +37,7 @@ impl Registry {
         rule: &ContentRule,
         replaces: bool,
     ) -> Result<(), RegistryError> {
-        check_within(context, rule, "its subjects reach")?;
-        // First, since the time for reading a rule grows with its size.
-        check_room(std::slice::from_ref(rule))?;
-        self.admit_holding(MAX_BYTES).await;
-        registrar_content_rules::verify(rule).map_err(ContentRuleError::Invalid)?;
-        if !self.is_restoring() {
-            Box::pin(self.check_patterns(rule)).await?;
-        }
+        self.check_rule(context, rule).await?;
 
         let name = rule.name.as_str();
         let change = |rules: &mut Vec<ContentRule>| {
@@ -61,6 +54,23 @@ impl Registry {
         let state = if rule.is_active { rule.severity.name() } else { "inactive" };
         let effect = effect(ChangeKind::ContentRuleChanged, format!("{name}: {}, {state}", rule.rule_type.name()));
         self.retry("change a content rule", || self.change_rules(name, &effect, change)).await
+    }
+
+    /// Refuses a rule that is invalid or too large, or that reaches outside `context`.
+    pub(super) async fn check_rule(
+        &self,
+        context: Option<&ContextName>,
+        rule: &ContentRule,
+    ) -> Result<(), RegistryError> {
+        check_within(context, rule, "its subjects reach")?;
+        // First, since the time for reading a rule grows with its size.
+        check_room(std::slice::from_ref(rule))?;
+        self.admit_holding(MAX_BYTES).await;
+        registrar_content_rules::verify(rule).map_err(ContentRuleError::Invalid)?;
+        if !self.is_restoring() {
+            Box::pin(self.check_patterns(rule)).await?;
+        }
+        Ok(())
     }
 
     /// Removes the rule of this name.

@@ -7,5 +7,7 @@ mod error;
 mod manage;
 mod patterns;
 mod review;
+mod trial;
 
 pub use error::ContentRuleError;
+pub use trial::RuleTrial;

@@ -72,7 +72,8 @@ impl Registry {
         let numbers: Vec<_> = versions.iter().map(ToString::to_string).collect();
         let lost = if permanent { lost_settings(head) } else { Vec::new() };
         let detail = detail(format!("versions {}", shortened(&numbers.join(", "))), &lost);
-        self.commit_change(plan, vec![deletion(subject, rows.last(), change_kind).detailed(detail)]).await?;
+        self.commit_subject_change(&state, plan, vec![deletion(subject, rows.last(), change_kind).detailed(detail)])
+            .await?;
 
         if permanent {
             self.sweep_after_commit(subject).await?;

@@ -127,7 +127,8 @@ impl Registry {
             written,
             first_written: self.first_written(Some(&row)),
         };
-        self.commit_change(
+        self.commit_subject_change(
+            state,
             soft_delete_version(&delete),
             vec![deletion(&state.subject, Some(&row), ChangeKind::VersionDeleted)],
         )
@@ -159,7 +160,7 @@ impl Registry {
         if !lost.is_empty() {
             effect = effect.detailed(audit_detail::detail("the last version".to_owned(), &lost));
         }
-        self.commit_change(purge_version(&purge)?, vec![effect]).await
+        self.commit_subject_change(state, purge_version(&purge)?, vec![effect]).await
     }
 
     async fn lookup_after(&self, state: &SubjectState, row: &VersionRow) -> Result<LookupAfter, RegistryError> {

@@ -62,7 +62,7 @@ impl Registry {
         };
         let effect = Effect { after: Some(hash), ..Effect::new(subject, ChangeKind::DraftCreated) };
         let effect = effect.detailed(format!("draft {}", entry.number));
-        self.commit_change(add_draft(state.seen(), &list, &entry, &body), vec![effect]).await?;
+        self.commit_subject_change(&state, add_draft(state.seen(), &list, &entry, &body), vec![effect]).await?;
         Ok(entry)
     }
 
@@ -91,7 +91,7 @@ impl Registry {
             self.check_drafts_mode(&state).await?;
             let entry = list.entry(number).ok_or_else(|| DraftError::NotFound(subject.clone(), number))?;
             let effect = removal(subject, entry, ChangeKind::DraftDiscarded);
-            self.commit_change(remove_draft(state.seen(), &list, number), vec![effect]).await
+            self.commit_subject_change(&state, remove_draft(state.seen(), &list, number), vec![effect]).await
         })
         .await
     }

@@ -144,6 +144,11 @@ impl SubjectState {
         Config { level: self.in_force.level.or(Some(settings.default_level)), ..Config::clone(&self.in_force) }
     }
 
+    /// Returns the option `owner` that is in force for the subject.
+    pub(crate) fn owner(&self) -> Option<&str> {
+        self.in_force.owner.as_deref()
+    }
+
     /// Returns the default and override metadata and rules that the configuration in force adds to every schema.
     pub(crate) fn contract(&self) -> Contract<'_> {
         Contract::of(&self.in_force)

@@ -134,3 +134,11 @@ impl ContentReader {
         addresses
     }
 }
+
+/// Returns `None` for a schema whose sensitive metadata this process cannot decrypt, which must not fail a whole list.
+pub(crate) fn unless_locked<T>(read: Result<T, StoreError>) -> Result<Option<T>, StoreError> {
+    match read {
+        Err(StoreError::Locked(_)) => Ok(None),
+        read => read.map(Some),
+    }
+}

@@ -86,9 +86,19 @@ impl Registry {
         query: &SchemasQuery,
     ) -> Result<Vec<ListedSubject>, RegistryError> {
         let fetched = self.store.fetch(subjects.iter().cloned().map(Key::Head)).await?;
+        self.listed_among(&subjects, &fetched, query).await
+    }
+
+    /// Selects among `subjects` as [`Registry::listed_subjects`] does, by their states in `fetched`.
+    pub(super) async fn listed_among(
+        &self,
+        subjects: &[Subject],
+        fetched: &FetchedItems,
+        query: &SchemasQuery,
+    ) -> Result<Vec<ListedSubject>, RegistryError> {
         let mut listed = Vec::new();
         for subjects in subjects.chunks(SIDE_BY_SIDE) {
-            let reads = subjects.iter().map(|subject| self.listed_subject(subject, &fetched, query));
+            let reads = subjects.iter().map(|subject| self.listed_subject(subject, fetched, query));
             listed.extend(try_join_all(reads).await?.into_iter().flatten().filter(|one| one.count > 0));
         }
         Ok(listed)

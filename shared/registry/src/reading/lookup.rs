@@ -174,6 +174,7 @@ impl Registry {
                 state: matching_version.state,
                 tagged: Vec::new(),
                 created_by: None,
+                state_note: None,
             });
         }
 

@@ -50,6 +50,7 @@ impl Registry {
             state: row.state,
             tagged: Vec::new(),
             created_by: row.created_by,
+            state_note: row.state_note,
         })
     }
 }

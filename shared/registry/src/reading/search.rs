@@ -3,14 +3,17 @@
 
 use super::ContentReader;
 use super::listed_rows::ListedRow;
+use super::searched_imports::{FoundImports, SearchedImports};
+use crate::protocol::SubjectState;
 use crate::registry::SIDE_BY_SIDE;
 use crate::scheduler::content_bytes;
 use crate::window::PageCollector;
 use crate::{PageRequest, Paged, Registry, RegistryError, SchemasQuery};
 use futures_util::future::{try_join, try_join_all};
-use registrar_formats::search::{Matches, PathSteps, SearchTerms};
+use registrar_formats::search::{Matches, PathSteps, SearchTerms, Surroundings};
 use registrar_model::{ContextName, JavaString, SchemaId, SchemaType, Subject, SubjectPrefix, Version};
 use registrar_store::{HintedSubject, SearchHints, StoreError};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 /// The units of work after which a page of search results ends. Reading one entry of the search index counts as 1.
@@ -20,6 +23,8 @@ const CONTEXT_EFFORT: usize = 100;
 const ITEM_EFFORT: usize = 5;
 /// How many bytes of schema a search reads for one unit of work. Bytes in the response count ten times as much.
 const BYTES_PER_EFFORT: usize = 2_000;
+/// How many imported types and fields a search compares for one unit of work.
+const NAMES_PER_EFFORT: usize = 100;
 /// How many versions of a subject a search reads at a time.
 const ROWS: usize = 50;
 /// A page of a search ends early when the request has less time left than this, so that it can still respond.
@@ -36,6 +41,9 @@ pub struct SearchQuery {
     pub deleted: bool,
     /// Whether to search only the latest version of each subject or, with `deleted`, its highest one in any state.
     pub latest_only: bool,
+    /// Whether the terms `tag:` and `field:` also reach imported types. The results then include the versions that
+    /// cannot be judged.
+    pub imports: bool,
     /// The page of results to return.
     pub window: PageRequest,
 }
@@ -55,6 +63,17 @@ pub struct FoundVersion {
     pub deleted: bool,
     /// The places at which the search terms match.
     pub matches: Matches,
+    /// Whether it is unknown if the version matches, because it or one of its imports cannot be read.
+    pub is_unjudged: bool,
+}
+
+/// A subject that the search index does not rule out.
+struct Candidate {
+    hinted: HintedSubject,
+    /// Whether the index rules the subject out unless its configuration names an owner.
+    needs_configured_owner: bool,
+    /// The option `owner` in force, once the subject's state has been read.
+    owner: Option<String>,
 }
 
 /// A page of search results that is being collected.
@@ -65,6 +84,8 @@ struct SearchPage<'a> {
     effort: usize,
     /// Whether every version has a search hint, a summary that can rule it out unread. If not, each version is read.
     has_all_hints: bool,
+    /// The imports that have been read, or `None` if the search does not reach imports.
+    imports: Option<SearchedImports>,
 }
 
 impl Registry {
@@ -74,8 +95,15 @@ impl Registry {
         // The sizes of the candidates are not known before.
         self.admit_browsing().await;
         let (contexts, has_all_hints) = try_join(self.searched_contexts(query), self.store.has_all_hints()).await?;
-        let mut page =
-            SearchPage { registry: self, query, results: PageCollector::new(&query.window), effort: 0, has_all_hints };
+        let imports = (query.imports && query.terms.reaches_imports()).then(SearchedImports::default);
+        let mut page = SearchPage {
+            registry: self,
+            query,
+            results: PageCollector::new(&query.window),
+            effort: 0,
+            has_all_hints,
+            imports,
+        };
         for context in contexts {
             Box::pin(page.search_context(&context)).await?;
             if page.is_complete() {
@@ -133,10 +161,18 @@ impl SearchPage<'_> {
         self.effort += CONTEXT_EFFORT;
 
         let cursor_subject = query.window.after_subject().filter(|subject| subject.context() == context);
-        let open_hints = if self.has_all_hints { SearchHints::new } else { SearchHints::ruling_nothing_out };
+        // A hint knows nothing of what its schema imports.
+        let uses_hints = self.has_all_hints && self.imports.is_none();
+        let open_hints = if uses_hints { SearchHints::new } else { SearchHints::ruling_nothing_out };
         let mut hints = open_hints(context, &searched_names, cursor_subject.map(Subject::name));
         let mut candidates = Vec::new();
-        while let Some(hinted) = hints.next(&registry.store, |name, hint| query.terms.may_match(name, hint)).await? {
+        let matches_by_metadata = AtomicBool::new(false);
+        let may_match = |name: &str, hint: &[u8]| {
+            matches_by_metadata.fetch_or(query.terms.may_match(name, hint), Relaxed);
+            query.terms.may_match_with_any_owner(name, hint)
+        };
+        while let Some(hinted) = hints.next(&registry.store, &may_match).await? {
+            let needs_configured_owner = uses_hints && !matches_by_metadata.swap(false, Relaxed);
             let subject = hinted.subject.clone();
             // The hints of the cursor's subject are read a second time. They cost no effort, or the search might never
             // get past that subject.
@@ -144,12 +180,12 @@ impl SearchPage<'_> {
                 self.effort += hinted.hints;
             }
             if hinted.is_candidate() && registry.sees(&subject) {
-                candidates.push(hinted);
+                candidates.push(Candidate { hinted, needs_configured_owner, owner: None });
             }
 
             let is_batch_full = candidates.len() >= self.results.wanted().min(SIDE_BY_SIDE);
             if is_batch_full || self.is_effort_spent() {
-                self.match_subjects(&std::mem::take(&mut candidates)).await?;
+                self.match_subjects(std::mem::take(&mut candidates)).await?;
                 if !self.is_complete() && self.is_effort_spent() {
                     self.results.stop = Some((subject, Version::MAX.get()));
                 }
@@ -159,12 +195,12 @@ impl SearchPage<'_> {
             }
         }
 
-        self.match_subjects(&candidates).await
+        self.match_subjects(candidates).await
     }
 
     /// Adds the matching versions of the candidate subjects to the page. It reads their states in one batch, and then
     /// the first versions of all of them in parallel.
-    async fn match_subjects(&mut self, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
+    async fn match_subjects(&mut self, mut candidates: Vec<Candidate>) -> Result<(), RegistryError> {
         let registry = self.registry;
         let SearchQuery { prefix, deleted, latest_only, window, .. } = self.query.clone();
         let aliases = false;
@@ -172,14 +208,26 @@ impl SearchPage<'_> {
         let rule_type = String::new();
         let list = SchemasQuery { prefix, deleted, aliases, latest_only, rule_type, associations, window };
         self.effort += ITEM_EFFORT * candidates.len();
-        let subjects = candidates.iter().map(|hinted| hinted.subject.clone()).collect();
-        let listed = registry.listed_subjects(subjects, &list).await?;
+
+        let keys: Vec<_> = candidates.iter().flat_map(|one| SubjectState::keys(&one.hinted.subject)).collect();
+        let states = registry.store.fetch_with_configs(keys).await?;
+        for one in &mut candidates {
+            let state = SubjectState::read(&one.hinted.subject, &states, &registry.settings)?;
+            one.owner = state.owner().map(str::to_owned);
+        }
+        candidates.retain(|one| match &one.owner {
+            Some(owner) => self.query.terms.admits(one.hinted.subject.name(), &[owner]),
+            None => !one.needs_configured_owner,
+        });
+
+        let subjects: Vec<_> = candidates.iter().map(|one| one.hinted.subject.clone()).collect();
+        let listed = registry.listed_among(&subjects, &states, &list).await?;
         let fetched = registry.store.fetch(listed.iter().filter_map(|one| one.key(&list))).await?;
         let first = try_join_all(listed.iter().map(|one| registry.listed_rows(one, &fetched, &list, ROWS))).await?;
         for (mut one, mut rows) in listed.into_iter().zip(first) {
             while let Some(last) = rows.last().map(|last| last.row.version) {
                 let has_more = rows.len() >= ROWS;
-                self.match_rows(rows, candidates).await?;
+                self.match_rows(rows, &candidates).await?;
                 if self.is_complete() {
                     return Ok(());
                 }
@@ -192,12 +240,15 @@ impl SearchPage<'_> {
 
     /// Adds one subject's matching versions to the page. It reads only the schemas that the search index cannot rule
     /// out.
-    async fn match_rows(&mut self, rows: Vec<ListedRow>, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
-        let is_hinted = |one: &ListedRow| {
-            candidates.iter().any(|hinted| hinted.subject == one.subject && hinted.names(one.row.equality))
+    async fn match_rows(&mut self, rows: Vec<ListedRow>, candidates: &[Candidate]) -> Result<(), RegistryError> {
+        let candidate_of = |one: &ListedRow| {
+            candidates
+                .iter()
+                .find(|Candidate { hinted, .. }| hinted.subject == one.subject && hinted.names(one.row.equality))
         };
         let mut reader = ContentReader::for_search();
-        reader.expect(rows.iter().filter(|one| is_hinted(one)).map(|one| (one.subject.context(), &one.row)));
+        reader
+            .expect(rows.iter().filter(|one| candidate_of(one).is_some()).map(|one| (one.subject.context(), &one.row)));
 
         for mut one in rows {
             if self.is_complete() {
@@ -205,9 +256,10 @@ impl SearchPage<'_> {
             }
             let place = (one.subject.clone(), one.row.version.get());
             self.effort += ITEM_EFFORT;
-            if is_hinted(&one) {
+            if let Some(candidate) = candidate_of(&one) {
                 self.fill(&mut reader, &mut one).await?;
-                self.match_row(one);
+                let imports = self.imports_of(&one).await?;
+                self.match_row(one, candidate.owner.as_deref(), &imports);
             }
             if self.is_effort_spent() {
                 self.results.stop = Some(place);
@@ -229,32 +281,52 @@ impl SearchPage<'_> {
         }
     }
 
+    /// Reads the imports of a version if the search reaches imports, and charges the work to the page's effort.
+    async fn imports_of(&mut self, listed: &ListedRow) -> Result<FoundImports, StoreError> {
+        let Some(imports) = &mut self.imports else { return Ok(FoundImports::default()) };
+        let found = Box::pin(imports.behind(self.registry, &listed.row.targets)).await?;
+        let names: usize = found.names.iter().map(|names| names.size()).sum();
+        self.effort +=
+            ITEM_EFFORT * found.versions_read + found.bytes_read / BYTES_PER_EFFORT + names / NAMES_PER_EFFORT;
+        Ok(found)
+    }
+
     /// Adds a version to the page if its content matches the search terms, and charges the work to the page's effort.
-    fn match_row(&mut self, ListedRow { subject, row, deleted, .. }: ListedRow) {
+    /// `owner` is the configured owner of its subject.
+    fn match_row(
+        &mut self,
+        ListedRow { subject, row, deleted, .. }: ListedRow,
+        owner: Option<&str>,
+        imports: &FoundImports,
+    ) {
         // Without a content, another writer has deleted the version permanently.
         let Some(content) = row.content else { return };
         if self.results.wanted() == 0 {
             return;
         }
 
+        let terms = &self.query.terms;
         let version = row.version;
-        let id = row.id;
-        let schema_type = content.schema_type;
         let mut steps = PathSteps::default();
-        let matches = self.query.terms.matches_counting(subject.name(), &content, &mut steps);
+        let surroundings = Surroundings { subject: subject.name(), owner, imports: &imports.names };
+        let outcome = terms.matches_counting(surroundings, &content, &mut steps);
         self.effort += content_bytes(&content) / BYTES_PER_EFFORT + steps.share_of(PAGE_EFFORT);
 
-        match matches {
-            Ok(None) => {}
-            Ok(Some(matches)) => {
-                self.effort += 10 * matches.bytes() / BYTES_PER_EFFORT;
-                self.results.push(FoundVersion { subject, version, id, schema_type, deleted, matches });
-            }
+        let is_unjudged = match &outcome {
+            Ok(Some(_)) => imports.has_gap && terms.negates_text(),
+            Ok(None) => imports.has_gap && terms.admits(subject.name(), &content.owners(owner)),
             Err(why) => {
                 // One schema must not fail the searches of everybody. It has taken the work of a page.
                 tracing::warn!(%subject, %version, %why, "left out of a search");
                 self.effort += PAGE_EFFORT;
+                self.query.imports
             }
-        }
+        };
+        let matches = if is_unjudged { Some(Matches::default()) } else { outcome.unwrap_or_default() };
+        let Some(matches) = matches else { return };
+
+        self.effort += 10 * matches.bytes() / BYTES_PER_EFFORT;
+        let schema_type = content.schema_type;
+        self.results.push(FoundVersion { subject, version, id: row.id, schema_type, deleted, matches, is_unjudged });
     }
 }

@@ -1,10 +1,10 @@
 //! The details of many subjects at once: the format, number of versions, settings, state and owners of each.
 
-use super::ContentReader;
+use super::{ContentReader, unless_locked};
 use crate::protocol::{SubjectState, latest_live_version};
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::{Config, ConfigOption, Level, Metadata, Mode, SchemaContent, SchemaType, Subject, VersionState};
+use registrar_model::{Config, ConfigOption, Level, Mode, SchemaContent, SchemaType, Subject, VersionState};
 use registrar_store::{FetchedItems, Key, StoreError, VersionRow};
 
 /// The most subjects whose items are held at a time. A version's item has up to 2 KB.
@@ -55,15 +55,17 @@ pub struct SubjectDetails {
     pub changed: Option<u64>,
     /// Which of the level and the mode are the subject's own.
     pub own: OwnSettings,
-    /// The owners of the version that `schema_type` describes, or `None` if they were not asked for or cannot be read.
+    /// The configured owner, or else the owners of the version that `schema_type` describes. It is `None` if they were not asked for or cannot be read.
     pub owners: Option<Vec<String>>,
+    /// Whether the subject is an alias of another.
+    pub is_alias: bool,
 }
 
 impl SubjectDetails {
     fn describe(&mut self, content: &SchemaContent, owners: ListedOwners) {
         self.schema_type = Some(content.schema_type);
-        if owners == ListedOwners::Included {
-            self.owners = Some(content.metadata.iter().flat_map(Metadata::owners).map(str::to_owned).collect());
+        if owners == ListedOwners::Included && self.owners.is_none() {
+            self.owners = Some(content.owners(None));
         }
     }
 }
@@ -105,6 +107,9 @@ impl Registry {
         let mut untyped = Vec::new();
         for state in &states {
             let (mut one, row) = self.details_of(state, &versions)?;
+            if owners == ListedOwners::Included {
+                one.owners = state.owner().map(|owner| vec![owner.to_owned()]);
+            }
             match row {
                 Some(VersionRow { content: Some(content), .. }) => one.describe(&content, owners),
                 Some(row) => untyped.push((details.len(), row)),
@@ -156,6 +161,7 @@ impl Registry {
             changed,
             own: OwnSettings::of(state),
             owners: None,
+            is_alias: head.alias().is_some(),
         };
         Ok((details, described))
     }
@@ -211,12 +217,4 @@ impl Registry {
 fn version_keys(state: &SubjectState) -> impl Iterator<Item = Key> {
     let versions = [latest_live_version(&state.head), state.head.highest];
     versions.into_iter().flatten().map(|version| Key::Version(state.subject.clone(), version))
-}
-
-/// Returns `None` for a schema whose sensitive metadata this process cannot decrypt, which must not fail a whole list.
-fn unless_locked<T>(read: Result<T, StoreError>) -> Result<Option<T>, StoreError> {
-    match read {
-        Err(StoreError::Locked(_)) => Ok(None),
-        read => read.map(Some),
-    }
 }

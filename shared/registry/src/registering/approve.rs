@@ -98,7 +98,7 @@ impl Registry {
         // The head was read before the version was found. If it is unchanged at the commit, the version is still live.
         self.check_response_size(|| Ok(PendingResponse::Registered(registered.clone().into())))?;
         let plan = remove_draft(state.seen(), &approval.list, approval.entry.number);
-        self.commit_change(plan, vec![approval.effect(registered.version, registered.id)]).await?;
+        self.commit_subject_change(&state, plan, vec![approval.effect(registered.version, registered.id)]).await?;
         Ok(registered)
     }
 }

@@ -5,6 +5,7 @@
 use super::approve::Approval;
 use super::reads::RegistrationReads;
 use super::registration::Registration;
+use crate::access::audited_owner;
 use crate::checking::count_verdict;
 use crate::retry::{Abort, restart_unless};
 use crate::{DeniedOperation, MAX_REFERENCES, Registry};
@@ -93,6 +94,9 @@ impl Registry {
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
         if let Some(approval) = retry_state.approval() {
             effects.push(approval.join(&mut plan, *version, id));
+        }
+        for effect in &mut effects {
+            effect.owner = audited_owner(state, &candidate.content);
         }
 
         self.commit_change(plan, effects).await?;

@@ -15,6 +15,8 @@ pub struct PendingWrites {
     pub level: Option<Level>,
     /// The compatibility policy that the dry run assumes for the subject, or `None` for the configured one.
     pub policy: Option<Policy>,
+    /// The owner that the dry run assumes for the subject, or `None` for the configured one.
+    pub owner: Option<String>,
     /// Whether the registration would be forced.
     pub force: bool,
     /// Whether the registration would be allowed to end the encryption of a field.

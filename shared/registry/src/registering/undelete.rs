@@ -220,7 +220,7 @@ impl Registry {
             ..Effect::new(subject, ChangeKind::VersionUndeleted)
         };
 
-        self.commit_change(plan, vec![effect]).await?;
+        self.commit_subject_change(state, plan, vec![effect]).await?;
         retry_state.committed();
         Ok(())
     }

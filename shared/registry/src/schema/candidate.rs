@@ -220,14 +220,14 @@ impl<'a> Contract<'a> {
         metadata && self.default_rule_set.is_none() && self.override_rule_set.is_none()
     }
 
-    fn metadata(self, specific: Option<&Metadata>) -> Option<Metadata> {
+    pub(crate) fn metadata(self, specific: Option<&Metadata>) -> Option<Metadata> {
         let parts = [self.default_metadata, specific, self.override_metadata];
         parts.into_iter().flatten().fold(None, |left: Option<Metadata>, right| {
             Some(left.map_or_else(|| right.clone(), |left| left.merged(right)))
         })
     }
 
-    fn rule_set(self, specific: Option<&RuleSet>) -> Option<RuleSet> {
+    pub(crate) fn rule_set(self, specific: Option<&RuleSet>) -> Option<RuleSet> {
         let parts = [self.default_rule_set, specific, self.override_rule_set];
         parts.into_iter().flatten().fold(None, |left: Option<RuleSet>, right| {
             Some(left.map_or_else(|| right.clone(), |left| left.merged(right)))

@@ -70,7 +70,8 @@ impl Registry {
         }
         referred.check(&state.subject)?;
         self.settle(&referred).await?;
-        self.commit_change(
+        self.commit_subject_change(
+            state,
             clear_subject(state.seen(), mode),
             vec![
                 Effect::new(&state.subject, ChangeKind::ClearedForImport)

@@ -183,7 +183,7 @@ impl Registry {
     ) -> Result<(), Abort> {
         let plan =
             set_subject_settings(&SubjectSettings { seen: state.seen(), config, mode, data_keys: self.store.keys() })?;
-        self.commit_change(plan, effects).await
+        self.commit_subject_change(state, plan, effects).await
     }
 }
 

@@ -8,7 +8,8 @@ pub(super) fn of_config(scope: Option<Subject>, old: Option<&Config>, new: Optio
     let level = |config: Option<&Config>| config.and_then(|config| config.level).map_or(UNSET, Level::name);
     let effect = on(scope, if new.is_some() { ChangeKind::ConfigChanged } else { ChangeKind::ConfigDeleted });
     let effect = effect.detailed(detail(format!("compatibility {} to {}", level(old), level(new)), &changes(old, new)));
-    vec![Effect { before: old.map(config_fingerprint), after: new.map(config_fingerprint), ..effect }]
+    let owner = old.into_iter().chain(new).find_map(|config| config.owner.clone());
+    vec![Effect { owner, before: old.map(config_fingerprint), after: new.map(config_fingerprint), ..effect }]
 }
 
 pub(super) fn of_mode(scope: Option<Subject>, old: Option<Mode>, new: Option<Mode>) -> Vec<Effect> {

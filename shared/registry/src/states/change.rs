@@ -4,7 +4,7 @@ use crate::protocol::SubjectState;
 use crate::retry::Abort;
 use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_metrics::{Label, Metric};
-use registrar_model::{ChangeKind, DatedState, SchemaId, Subject, Version, VersionSpec, VersionState};
+use registrar_model::{ChangeKind, DatedState, SchemaId, Subject, Update, Version, VersionSpec, VersionState};
 use registrar_store::{Effect, ProtocolStep, StateChange, Target, VersionRow, set_state};
 
 /// A version with its state: enabled, deprecated or disabled.
@@ -18,11 +18,19 @@ pub struct StatedVersion {
     pub id: SchemaId,
     /// Whether the version is enabled, deprecated or disabled.
     pub state: DatedState,
+    /// The note of a deprecated or disabled version.
+    pub note: Option<Box<str>>,
 }
 
 impl StatedVersion {
     pub(crate) fn of(subject: &Subject, row: &VersionRow) -> Self {
-        Self { subject: subject.clone(), version: row.version, id: row.id, state: row.state }
+        Self {
+            subject: subject.clone(),
+            version: row.version,
+            id: row.id,
+            state: row.state,
+            note: row.state_note.clone(),
+        }
     }
 }
 
@@ -38,16 +46,17 @@ impl Registry {
         Ok(StatedVersion::of(subject, &self.addressed_row(subject, version, deleted).await?.0))
     }
 
-    /// Enables, deprecates or disables a live version. If it already has that state, nothing is written, whatever the
-    /// mode. Once a version is disabled, no new schema can refer to it directly, except by an import.
+    /// Enables, deprecates or disables a live version. If it already has that state and note, nothing is written, whatever
+    /// the mode. Enabling removes the note. Once a version is disabled, no new schema can refer to it directly, except by an import.
     pub async fn set_version_state(
         &self,
         subject: &Subject,
         version: VersionSpec,
         wanted: VersionState,
+        note: &Update<String>,
     ) -> Result<StatedVersion, RegistryError> {
         let _lock = self.lock(subject).await?;
-        self.retry("change the state of a version", || self.try_set_state(subject, version, wanted)).await
+        self.retry("change the state of a version", || self.try_set_state(subject, version, wanted, note)).await
     }
 
     /// Makes one attempt to enable, deprecate or disable a live version, and returns the version with its new state.
@@ -56,6 +65,7 @@ impl Registry {
         subject: &Subject,
         spec: VersionSpec,
         requested_state: VersionState,
+        note: &Update<String>,
     ) -> Result<StatedVersion, Abort> {
         let subject_state = self.subject_state(subject).await?;
         let head = &subject_state.head;
@@ -73,7 +83,11 @@ impl Registry {
         }
 
         let before = StatedVersion::of(subject, &row);
-        if row.state.undated() == requested_state {
+        let note = match requested_state {
+            VersionState::Enabled => None,
+            _ => note.clone().apply(row.state_note.clone().map(String::from)),
+        };
+        if row.state.undated() == requested_state && row.state_note.as_deref() == note.as_deref() {
             return Ok(before);
         }
 
@@ -81,17 +95,23 @@ impl Registry {
             self.confirm_unchanged(&subject_state).await?;
             return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
         }
-        if row.state.is_disabled() {
+        if row.state.is_disabled() && requested_state != VersionState::Disabled {
             self.check_approval_of_return(subject)?;
         }
 
         let state = row.state.changed_to(requested_state, self.written());
-        self.commit_state(&subject_state, &row, state).await?;
+        self.commit_state(&subject_state, &row, state, note.as_deref()).await?;
         Metric::StateChanges.count(&[Label::Name(requested_state.name())]);
-        Ok(StatedVersion { state, ..before })
+        Ok(StatedVersion { state, note: note.map(Box::from), ..before })
     }
 
-    async fn commit_state(&self, read: &SubjectState, row: &VersionRow, state: DatedState) -> Result<(), Abort> {
+    async fn commit_state(
+        &self,
+        read: &SubjectState,
+        row: &VersionRow,
+        state: DatedState,
+        note: Option<&str>,
+    ) -> Result<(), Abort> {
         let subject = &read.subject;
         let latest = if state.is_disabled() {
             let next = self.latest_without(read, row.version).await?;
@@ -105,22 +125,23 @@ impl Registry {
             // Referrers stay, so no pin is read. But one that is not committed yet would be a new one.
             Box::pin(self.store.close_intents_on(&Target { subject: subject.clone(), version: row.version })).await?;
         }
-        let plan = set_state(&StateChange { seen: read.seen(), row, lookup: lookup.as_ref(), state, latest });
-        self.commit_change(plan, vec![effect(subject, row, state.undated())]).await
+        let plan = set_state(&StateChange { seen: read.seen(), row, lookup: lookup.as_ref(), state, note, latest });
+        self.commit_subject_change(read, plan, vec![effect(subject, row, state.undated(), note)]).await
     }
 }
 
-fn effect(subject: &Subject, row: &VersionRow, state: VersionState) -> Effect {
+fn effect(subject: &Subject, row: &VersionRow, state: VersionState, note: Option<&str>) -> Effect {
     let outcome = match state {
         VersionState::Enabled => ChangeKind::VersionEnabled,
         VersionState::Deprecated => ChangeKind::VersionDeprecated,
         VersionState::Disabled => ChangeKind::VersionDisabled,
     };
+    let note = note.map(|note| format!("; note {note}")).unwrap_or_default();
     Effect {
         version: Some((row.version, row.id)),
         before: Some(row.hash),
         after: Some(row.hash),
-        detail: Some(format!("{} to {}", row.state.undated().name(), state.name())),
+        detail: Some(format!("{} to {}{note}", row.state.undated().name(), state.name())),
         ..Effect::new(subject, outcome)
     }
 }

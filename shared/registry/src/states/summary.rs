@@ -4,7 +4,7 @@ use crate::protocol::SubjectState;
 use crate::retry::Abort;
 use crate::{OwnSettings, Registry, RegistryError, StatedVersion};
 use registrar_access::{Action, Resource};
-use registrar_model::{Level, Metadata, Mode, SchemaContent, SchemaType, Subject, Version, VersionState};
+use registrar_model::{Level, Mode, SchemaContent, SchemaType, Subject, Version, VersionState};
 use registrar_store::VersionRow;
 
 /// The versions of a subject at one moment, and the settings in force for it.
@@ -26,7 +26,7 @@ pub struct SubjectSummary {
     pub mode: Option<Mode>,
     /// Which of the level and the mode are the subject's own.
     pub own: OwnSettings,
-    /// The owners that the metadata of the latest version name.
+    /// The configured owner, or else the owners that the metadata of the latest version name.
     pub owners: Vec<String>,
 }
 
@@ -51,10 +51,13 @@ impl Registry {
         let with_subject = dead.iter().filter(|row| row.is_deleted_with_subject(head));
         let shows = |action| self.shows(action, Resource::Subject(subject));
         let latest = self.summary_of_latest(&state, &live).await?;
-        let metadata = latest.iter().flat_map(|(_, content)| &content.metadata);
+        let owners = match &latest {
+            Some((_, content)) => content.owners(state.owner()),
+            None => Vec::from_iter(state.owner().map(str::to_owned)),
+        };
         Ok(SubjectSummary {
             subject: subject.clone(),
-            owners: metadata.flat_map(Metadata::owners).map(str::to_owned).collect(),
+            owners,
             latest: latest.map(|(version, content)| (version, content.schema_type)),
             own: OwnSettings::of(&state),
             live: live.iter().map(|row| (row.version, row.state.undated())).collect(),

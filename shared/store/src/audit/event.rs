@@ -96,6 +96,8 @@ pub struct Effect {
     pub after: Option<Sha256Hash>,
     /// Free text that tells people more about the change.
     pub detail: Option<String>,
+    /// The owner that the subject had when it was changed, or else the one that the change gave it.
+    pub owner: Option<String>,
     /// Whether the policy denied the change, which happened anyway because denials are only reported, not enforced.
     pub is_unauthorized: bool,
 }
@@ -108,7 +110,7 @@ impl Effect {
 
     /// Creates the description of a change that names only the subject and the kind of the change.
     pub fn new(subject: &Subject, outcome: ChangeKind) -> Self {
-        let (version, schema, before, after, detail, is_unauthorized) = Default::default();
+        let (version, schema, before, after, detail, owner, is_unauthorized) = Default::default();
         Self {
             subject: subject.clone(),
             outcome: outcome.name().into(),
@@ -117,6 +119,7 @@ impl Effect {
             before,
             after,
             detail,
+            owner,
             is_unauthorized,
         }
     }
@@ -155,6 +158,7 @@ impl AuditEvent {
             ("method", Some(text(author.method.clone()))),
             ("operation", Some(text(author.operation.clone()))),
             ("outcome", Some(text(effect.outcome.clone()))),
+            ("owner", effect.owner.clone().map(text)),
             ("principal", Some(text(author.principal.clone()))),
             ("request", Some(text(author.request_id.clone()))),
             ("subject", Some(text(effect.subject.to_string()))),
@@ -193,6 +197,7 @@ impl AuditEvent {
             before: item.optional_digest("before")?.map(Sha256Hash),
             after: item.optional_digest("after")?.map(Sha256Hash),
             detail: item.optional_text("detail")?.map(str::to_owned),
+            owner: item.optional_text("owner")?.map(str::to_owned),
             is_unauthorized: item.flag("unauthorized")?,
         };
         Ok(Self { id, author: Arc::new(author), effect })
@@ -221,6 +226,7 @@ impl AuditEvent {
             after = effect.after.map(display),
             outcome = &*effect.outcome,
             detail = effect.detail,
+            owner = effect.owner,
             unauthorized = effect.is_unauthorized.then_some(true),
             request_id = author.request_id,
             "changed"

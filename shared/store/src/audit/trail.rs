@@ -42,6 +42,11 @@ impl Store {
         Self { author: Some(Arc::new(author)), ..self }
     }
 
+    /// Whether the changes that are made through this handle get audit events.
+    pub fn is_audited(&self) -> bool {
+        self.author.as_ref().is_some_and(|author| author.is_audited())
+    }
+
     /// Returns an event for each change that a transaction makes, or none if the request is neither audited nor enters
     /// the feed of changes. If the request is audited, the writes that store the events are added to `plan`.
     pub(crate) fn add_events(&self, plan: &mut Plan, enters_feed: bool) -> Vec<AuditEvent> {

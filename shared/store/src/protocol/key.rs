@@ -15,7 +15,7 @@ use crate::counts::key::{BASE_SK, counts_pk, counts_sk};
 use crate::drafts::key::{DRAFT_INDEX_PK, DRAFTS, draft_sk, drafted_sk};
 use crate::exporters::key::{EXPORTERS_PK, exporter_sk, marks_pk, marks_prefix, progress_sk};
 use crate::feed::key::{FEED_PK, LOG_PK, OrderingKey, letters_pk, position_sk, progress_pk};
-use crate::fetches::{FetchKind, FetchedSchema, fetches_pk};
+use crate::fetches::{FetchKind, FetchedSchema, SubjectDigest, fetches_pk, principal_fetches_pk, way_of};
 use crate::key_registry::key::{KEKS_PK, dek_sk, deks_pk};
 use crate::references::intent::IntentId;
 use crate::references::key::{intent_pk, pin_sk};
@@ -138,7 +138,9 @@ pub enum Key {
     /// exporter's instance number, the subject's hash and the number of the part.
     ExportMarks(u64, Sha256Hash, u32),
     /// The day on which a principal has last fetched a schema.
-    Fetch(FetchedSchema, FetchKind, String),
+    Fetch(FetchedSchema, FetchKind, Option<SubjectDigest>, String),
+    /// The same record among those of its principal, by the principal and the sort key.
+    FetchBy(String, String),
     /// The record of a request that the registry has refused, by the record's sort key.
     Refusal(String),
     /// The record that a session of the web UI has ended, by the session's id.
@@ -233,6 +235,7 @@ impl Key {
             Self::Exporter(_) | Self::ExporterProgress(_) => EXPORTERS_PK.to_owned(),
             Self::ExportMarks(instance, ..) => marks_pk(*instance),
             Self::Fetch(schema, ..) => fetches_pk(schema),
+            Self::FetchBy(principal, _) => principal_fetches_pk(principal),
             Self::EndedSession(_) => crate::access::sessions::ENDED_SESSIONS_PK.to_owned(),
             Self::Refusal(_) => crate::refusals::REFUSALS_PK.to_owned(),
             Self::Policy => POLICY_PK.to_owned(),
@@ -292,13 +295,15 @@ impl Key {
             Self::Exporter(name) => exporter_sk(name),
             Self::ExporterProgress(instance) => progress_sk(*instance),
             Self::ExportMarks(_, subject, part) => numbered(&marks_prefix(*subject), *part),
-            Self::Fetch(_, kind, principal) => format!("{}#{principal}", kind.name()),
+            Self::Fetch(_, kind, subject, principal) => format!("{}#{principal}", way_of(*kind, *subject)),
             Self::Event(_, id) | Self::EventByTime(id) => event_sk(*id),
             Self::Outbox(lane, turn) => lane.outbox_sk(*turn),
             Self::Logged(position) | Self::DeadLetter(_, position) => position_sk(*position),
-            Self::Progress(_, name) | Self::Refusal(name) | Self::EndedSession(name) | Self::Drafted(name) => {
-                name.clone()
-            }
+            Self::Progress(_, name)
+            | Self::FetchBy(_, name)
+            | Self::Refusal(name)
+            | Self::EndedSession(name)
+            | Self::Drafted(name) => name.clone(),
             Self::TableCounts(counter) => counts_sk(*counter),
             Self::CountsBase => BASE_SK.to_owned(),
             Self::KeyCopy(..)

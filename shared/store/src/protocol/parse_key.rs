@@ -13,6 +13,7 @@ use crate::counts::key::BASE_SK;
 use crate::drafts::key::DRAFTS;
 use crate::exporters::key::{EXPORTER_PREFIX, EXPORTERS_PK, PROGRESS_PREFIX};
 use crate::feed::key::{FEED_PK, LOG_PK, OrderingKey};
+use crate::fetches::parse_way;
 use crate::key_registry::key::KEKS_PK;
 use crate::references::key::PIN_PREFIX;
 use crate::schemas::key::{COUNTER_PREFIX, USAGE_PREFIX};
@@ -20,7 +21,7 @@ use crate::search::key::HINT_DIGITS;
 use crate::settings::key::CONFIG_SK;
 use crate::subjects::key::HEAD;
 use crate::versions::key::VERSION_PREFIX;
-use crate::{DraftNumber, EventId, FetchKind, FetchedSchema, IntentId, KeyId, PinKey, StoreError};
+use crate::{DraftNumber, EventId, FetchedSchema, IntentId, KeyId, PinKey, StoreError};
 use registrar_model::{
     AssociationType, ContextName, DekName, DekSubject, Guid, KekName, Resource, SchemaId, Sha256Hash, Subject, TOPIC,
     Version,
@@ -75,6 +76,7 @@ pub(crate) enum Partition {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NotePartition {
     Fetches(FetchedSchema),
+    FetchesBy(String),
     DraftIndex,
     Refusals,
     EndedSessions,
@@ -256,6 +258,7 @@ impl NotePartition {
             ["D"] => Self::DraftIndex,
             ["R"] => Self::Refusals,
             ["S"] => Self::EndedSessions,
+            ["P", principal] => Self::FetchesBy(unescape(principal)),
             ["G", guid] => Self::Fetches(FetchedSchema::Guid(Guid::parse(guid)?)),
             [context, id] => Self::Fetches(FetchedSchema::Id(parse_context(context)?, parse_id(id)?)),
             _ => return None,
@@ -265,9 +268,11 @@ impl NotePartition {
     pub(crate) fn key(self, sk: &str) -> Option<Key> {
         match self {
             Self::Fetches(schema) => {
-                let (kind, principal) = sk.split_once('#')?;
-                Some(Key::Fetch(schema, FetchKind::parse(kind)?, principal.to_owned()))
+                let (way, principal) = sk.split_once('#')?;
+                let (kind, subject) = parse_way(way)?;
+                Some(Key::Fetch(schema, kind, subject, principal.to_owned()))
             }
+            Self::FetchesBy(principal) => Some(Key::FetchBy(principal, sk.to_owned())),
             Self::DraftIndex => Some(Key::Drafted(sk.to_owned())),
             Self::Refusals => Some(Key::Refusal(sk.to_owned())),
             Self::EndedSessions => Some(Key::EndedSession(sk.to_owned())),

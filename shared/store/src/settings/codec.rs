@@ -34,8 +34,9 @@ pub(crate) fn encode_config(config: &Config, vault: &MetadataCipher<'_>) -> Resu
     // A release that would overlook this number refuses the table's layout.
     if let Inheritance::AllBut(opt_outs) = config.inheritance {
         w.number(opt_outs.bits());
-        if let Some(flag) = config.allow_misread_values {
-            w.flag(flag);
+        if config.allow_misread_values.is_some() || config.owner.is_some() {
+            w.optional(config.allow_misread_values, Writer::flag);
+            w.optional(config.owner.as_deref(), Writer::text);
         }
     }
     Ok(w.finish())
@@ -59,7 +60,8 @@ pub(crate) fn decode_config(bytes: &[u8], vault: &MetadataCipher<'_>) -> Result<
         default_rule_set: r.optional(read_rule_set)?,
         override_rule_set: r.optional(read_rule_set)?,
         inheritance: read_inheritance(&mut r)?,
-        allow_misread_values: if r.is_at_end() { None } else { Some(r.flag()?) },
+        allow_misread_values: if r.is_at_end() { None } else { r.optional(Reader::flag)? },
+        owner: if r.is_at_end() { None } else { r.optional(Reader::text)? },
     })
 }
 
@@ -106,12 +108,14 @@ mod tests {
             default_rule_set: Some(RuleSet::default()),
             override_rule_set: None,
             allow_misread_values: Some(true),
+            owner: Some("team".into()),
             inheritance: Inheritance::AllBut([ConfigOption::OverrideRuleSet].into_iter().collect()),
         };
         let secrets =
             Config { default_metadata: Some(secret("one")), override_metadata: Some(secret("two")), ..full.clone() };
         let keys = Keyring::new([DataKey::new("k", &[1; 32]).unwrap()]).unwrap();
-        let earlier = Config { inheritance: Inheritance::Earlier, allow_misread_values: None, ..full.clone() };
+        let earlier =
+            Config { inheritance: Inheritance::Earlier, allow_misread_values: None, owner: None, ..full.clone() };
         for config in [full, Config::default(), secrets, earlier] {
             for keys in [&Keyring::default(), &keys] {
                 let bytes = encode_config(&config, &vault(keys)).unwrap();

@@ -13,14 +13,14 @@
 
 use super::delete::lookup_item;
 use super::lookup::Lookup;
-use super::row::{CREATED_AT_REVISION, REFS_REVISION, VersionRow};
+use super::row::{CREATED_AT_REVISION, REFS_REVISION, STATE_NOTE, VersionRow};
 use super::state;
 use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::head::{HAS_DISABLED, LATEST};
 use crate::subjects::snapshot::{SubjectSnapshot, set_version};
-use crate::table::attributes::number;
+use crate::table::attributes::{number, text};
 use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{DatedState, Version};
 
@@ -35,6 +35,8 @@ pub struct StateChange<'a> {
     pub lookup: Option<&'a Lookup>,
     /// The version's new state: enabled, deprecated or disabled.
     pub state: DatedState,
+    /// The note that the version has after the change.
+    pub note: Option<&'a str>,
     /// The subject's latest version after the change. `None` if all its live versions are disabled then.
     pub latest: Option<Version>,
 }
@@ -56,6 +58,7 @@ pub fn set_state(change: &StateChange<'_>) -> Plan {
     row.state = change.state;
     row.created_at_revision = seen.next_revision();
     let mut edits = Vec::from(state::edits(row.state));
+    edits.push(change.note.map_or(Edit::Remove(STATE_NOTE), |note| Edit::Set(STATE_NOTE, text(note.to_owned()))));
     edits.push(Edit::Set(CREATED_AT_REVISION, number(row.created_at_revision)));
     // Disabling must fail if a registration has begun to refer to this version since it was read.
     let no_new_pin = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, row.refs_revision));

@@ -8,7 +8,7 @@ use super::delete::LookupAfter;
 use super::lookup::{Lookup, SEVERAL};
 use super::row::{
     BODY, CREATED_AT_REVISION, CREATED_BY, DELETED, DISCRIMINATOR, EQUALITY, FIRST_WRITTEN, GUID, HASH, ID, IN_SHARE,
-    INLINED, KEEPS_FEATURES, NUMBER, REFS_REVISION, TARGETS, Target, WRITTEN, encode_discriminator,
+    INLINED, KEEPS_FEATURES, NUMBER, REFS_REVISION, STATE_NOTE, TARGETS, Target, WRITTEN, encode_discriminator,
 };
 use super::state;
 use crate::Gauge;
@@ -194,6 +194,7 @@ fn write_row(plan: &mut Plan, new: &NewVersion<'_>, in_share: bool) {
     let mut guards = Vec::new();
     if let Some(old) = new.overwritten {
         edits.extend(state::edits(DatedState::Enabled));
+        edits.push(Edit::Remove(STATE_NOTE));
         guards = no_new_pin(&old.row);
     }
     plan.push(Key::Version(new.seen.subject.clone(), new.version), Change::Update(edits), guards);

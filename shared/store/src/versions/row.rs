@@ -20,6 +20,7 @@ pub(crate) const DELETED: &str = "dl";
 pub(crate) const CREATED_AT_REVISION: &str = "bn";
 pub(crate) const CREATED_BY: &str = "cb";
 pub(crate) const IN_SHARE: &str = "sd";
+pub(crate) const STATE_NOTE: &str = "sn";
 pub(crate) const KEEPS_FEATURES: &str = "kf";
 pub(crate) const REFS_REVISION: &str = "rx";
 pub(crate) const WRITTEN: &str = "ts";
@@ -51,6 +52,8 @@ pub struct VersionRow {
     pub deleted: bool,
     /// Whether the version is enabled, deprecated or disabled. A soft delete does not change that.
     pub state: DatedState,
+    /// What the users of a deprecated or disabled version are told, such as its successor.
+    pub state_note: Option<Box<str>>,
     /// The subject's revision at which this version was written. A change of the version's state and an undelete set it
     /// anew, so that an operation which read the row earlier notices the change.
     pub created_at_revision: u64,
@@ -119,6 +122,7 @@ impl VersionRow {
             state: state::decode(&item)?,
             in_share: item.flag(IN_SHARE)?,
             hash: Sha256Hash(item.digest(HASH)?),
+            state_note: item.optional_text(STATE_NOTE)?.map(Box::from),
             written: item.number(WRITTEN)?,
             first_written: item.optional_number(FIRST_WRITTEN)?,
             returned_from: item.optional_number(RETURNED_FROM)?,

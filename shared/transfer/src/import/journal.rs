@@ -19,7 +19,11 @@ pub(super) struct Mark(String, Option<String>);
 
 impl Mark {
     pub(super) fn version(key: &VersionKey, version: Option<&StoredVersion>) -> Self {
-        let value = version.map(|one| checksum(&json!([one.id, one.deleted, one.state, one.content]).to_string()));
+        // A version without a note keeps the checksum that the state files of earlier releases have for it.
+        let value = version.map(|one| {
+            let note = one.note.as_deref().unwrap_or_default();
+            checksum(&format!("{}{note}", json!([one.id, one.deleted, one.state, one.content])))
+        });
         Self(format!("version {} of {}", key.number, key.subject), value)
     }
 

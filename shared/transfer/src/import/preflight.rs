@@ -72,7 +72,7 @@ impl ImportPlan {
         if copy.deleted {
             self.undeletes.insert(key.clone());
         }
-        if original.state != copy.state {
+        if !original.has_state_of(copy) {
             self.states.insert(key.clone());
         }
         if original.deleted {
@@ -400,10 +400,13 @@ impl Preflight<'_> {
                 let found = if plan.writes.contains(key) { None } else { self.target.versions.get(key) };
                 let version = found.unwrap_or_else(|| &self.source.versions[key]);
                 let may_be_deleted = plan.soft_deletes.contains(key) || plan.removals.contains(key);
-                let before = found.map(|found| found.state).unwrap_or_default();
-                let after = if plan.states.contains(key) { self.source.versions[key].state } else { before };
-                for (deleted, state) in [(false, before), (false, after), (may_be_deleted, after)] {
-                    self.journal.allow(Mark::version(key, Some(&StoredVersion { deleted, state, ..version.clone() })));
+                let state_of = |version: &StoredVersion| (version.state, version.note.clone());
+                let before = found.map(state_of).unwrap_or_default();
+                let after =
+                    if plan.states.contains(key) { state_of(&self.source.versions[key]) } else { before.clone() };
+                for (deleted, (state, note)) in [(false, before), (false, after.clone()), (may_be_deleted, after)] {
+                    self.journal
+                        .allow(Mark::version(key, Some(&StoredVersion { deleted, state, note, ..version.clone() })));
                 }
             }
         }
@@ -467,6 +470,8 @@ pub(super) fn difference(wanted: &StoredVersion, found: &StoredVersion) -> Strin
         format!("it is soft-deleted only on the {}", if wanted.deleted { "source" } else { "target" })
     } else if wanted.state != found.state {
         format!("{} on the source, {} on the target", wanted.state.name(), found.state.name())
+    } else if wanted.note != found.note {
+        "its state has another note on the target".to_owned()
     } else {
         "the target has another guid".to_owned()
     }

@@ -131,6 +131,7 @@ pub(super) fn keep_states(source: &mut Inventory, referred: &BTreeSet<Subject>, 
     for (key, version) in source.versions.iter_mut().filter(|(key, _)| referred.contains(&key.subject)) {
         if let Some(found) = target.versions.get(key).filter(|found| !found.deleted && found.is_same_schema(version)) {
             (version.deleted, version.state) = (false, found.state);
+            version.note.clone_from(&found.note);
         }
     }
 }

@@ -168,10 +168,11 @@ async fn write_settings(destination: Target<'_>, source: &Inventory) -> Result<V
 async fn write_state(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<(), Failure> {
     let version = &source.versions[key];
     let state = version.state.name();
+    let note = version.note.as_deref().unwrap_or_default();
     let since = history(source, key).and_then(|history| history.get("since"));
     let call = match since {
-        Some(since) => restore("state", key, Some(&json!({ "ts": since })), &json!({ "state": state })),
-        None => calls::set_state(shown(&key.subject), key.number, state).read_as(),
+        Some(since) => restore("state", key, Some(&json!({ "ts": since })), &json!({ "state": state, "note": note })),
+        None => calls::set_noted_state(shown(&key.subject), key.number, state, note).read_as(),
     };
     destination.api.change_if_present(destination.if_id(key, Some(version.id), call)).await
 }

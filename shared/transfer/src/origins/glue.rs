@@ -85,7 +85,7 @@ async fn read_schema(
         };
         inventory.insert(
             key.clone(),
-            StoredVersion { id: 0, guid: None, deleted: false, state: StoredState::default(), content },
+            StoredVersion { id: 0, guid: None, deleted: false, state: StoredState::default(), note: None, content },
         );
         uuids.insert(key, uuid);
     }

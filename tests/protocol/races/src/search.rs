@@ -47,7 +47,7 @@ pub(crate) async fn found(registry: &Registry, terms: &str, deleted: bool) -> Re
         Err(why) => return Ok(vec![why.to_string()]),
     };
     let prefix = SubjectPrefix::parse(":*:");
-    let query = SearchQuery { terms, prefix, deleted, latest_only: false, window: PageRequest::ALL };
+    let query = SearchQuery { terms, prefix, deleted, latest_only: false, imports: false, window: PageRequest::ALL };
     let entry = |one: &FoundVersion| format!("{} {} deleted: {}", one.subject, one.version, one.deleted);
     Ok(Box::pin(registry.search_versions(&query)).await?.items.iter().map(entry).collect())
 }

@@ -1,6 +1,7 @@
 //! The operations on the states of versions, their topic, and the scenarios made for their guards.
 
 use registrar_harness::schemas::subject;
+use registrar_model::Update;
 use registrar_model::{Level, Version, VersionState};
 use registrar_registry::{Registry, RegistryError, StatedVersion};
 
@@ -16,7 +17,7 @@ pub(crate) async fn told(registry: &Registry, operation: &Operation) -> Result<S
     let shown = |stated: StatedVersion| format!("{} is {:?}", stated.version, stated.state.undated());
     Ok(match *operation {
         Operation::SetState { subject: name, version, state } => {
-            shown(registry.set_version_state(&subject(name), spec(version), state).await?)
+            shown(registry.set_version_state(&subject(name), spec(version), state, &Update::Keep).await?)
         }
         Operation::Undelete { subject: name, version } => {
             let version = Version::new(version).unwrap_or(Version::FIRST);

@@ -28,6 +28,7 @@ pub(crate) fn show_version(schema: &VersionedSchema) -> api::Schema<'_> {
         create_ts: schema.create_ts,
         deleted: schema.deleted,
         state: schema.state.since().map(|_| schema.state.undated().name().into()),
+        state_note: schema.state_note.as_deref().map(Cow::Borrowed),
         rule_set: content.rule_set.as_ref().map(Into::into),
         created_by: None,
     }

@@ -6,7 +6,8 @@ use super::validation::show_validation;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::{pending, schema_request};
 use crate::protocol::context_prefix::BadContext;
-use crate::protocol::parameters::{ALLOW_PLAIN, FORCE_REGISTER, NORMALIZE, Parameter};
+use crate::protocol::dry_run::{self, DRY_RUN};
+use crate::protocol::parameters::{ALLOW_PLAIN, FORCE_REGISTER, NORMALIZE, Parameter, texts};
 use crate::protocol::read::BodyError;
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named, Text};
@@ -17,8 +18,8 @@ use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{ContentRuleExists, ContentRuleNotFound, Denied, InvalidContentRule, SchemaTooLarge};
-use registrar_model::{ContentRule, ContextName, SubjectGlob};
-use registrar_registry::{PRESETS, Preset, RegisterOptions};
+use registrar_model::{ContentRule, ContextName, Subject, SubjectGlob};
+use registrar_registry::{PRESETS, Preset, RegisterOptions, RuleTrial};
 
 const GROUP: &str = "Content rules";
 const EXAMPLE: &str = r#"{"name":"small","rule_type":"MaxSize","config":{"max_bytes":102400},"subjects":["orders-*"]}"#;
@@ -59,13 +60,38 @@ pub(crate) static ADD: Route = Route::post(
 )
 .details("Only in registrar. It holds for every registration that commits later. The same rule again changes nothing.")
 .writes()
-.query(&[&RULE_CONTEXT])
+.query(&[&RULE_CONTEXT, &DRY_RUN, &TRIED_SUBJECTS])
 .body(&CONTENT_RULE_REQUEST, EXAMPLE)
 .errors(&[ContentRuleExists, InvalidContentRule, Denied, SchemaTooLarge]);
 
 async fn add(call: Call) -> HandlerResult {
     let rule = call.read("addContentRule.request", |body| read(body, None))?;
-    set(&call, rule, false).await
+    if dry_run::is_asked(&call.query) { try_out(&call, rule).await } else { set(&call, rule, false).await }
+}
+
+const MAX_TRIED: usize = 100;
+static TRIED_SUBJECTS: Parameter =
+    texts("subject", "With `dryRun`, up to 100 subjects to whose latest versions the rule is applied.");
+
+/// Responds with a rule that is not stored, and with what it says about the subjects of the query.
+async fn try_out(call: &Call, mut rule: ContentRule) -> HandlerResult {
+    let subjects: Vec<_> = call.query.all(&TRIED_SUBJECTS).map(Subject::parse).collect();
+    if subjects.len() > MAX_TRIED {
+        return Err(RequestError::BadRequest(format!(
+            "Query parameter 'subject' is given more than {MAX_TRIED} times"
+        )));
+    }
+    let context = confine(call, &mut rule)?;
+    let trials = call.registry().try_content_rule(context.as_ref(), &rule, &subjects).await?;
+    json(&api::ContentRule { trials: Some(trials.iter().map(show_trial).collect()), ..api::ContentRule::from(&rule) })
+}
+
+fn show_trial(RuleTrial { subject, violations }: &RuleTrial) -> api::RuleTrial {
+    let message = violations.iter().flatten().next().map(|violation| match &violation.path {
+        Some(path) => format!("{path}: {}", violation.message),
+        None => violation.message.clone(),
+    });
+    api::RuleTrial { subject: subject.to_string(), message, unjudged: violations.is_none() }
 }
 
 static RULE_CONTEXT: Parameter = Parameter {
@@ -82,10 +108,10 @@ fn context(call: &Call) -> Result<Option<ContextName>, RequestError> {
     call.query.all(&RULE_CONTEXT).next().map(parsed).transpose()
 }
 
-/// Stores a content rule and responds with it. If the request has a context, as when the client's base URL ends in
+/// Confines `rule` to the context of the request, and returns that. If there is one, as when the client's base URL ends in
 /// `/contexts/x`, subject patterns that name no context get that one. A rule without patterns then applies to all
 /// subjects of that context.
-async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> HandlerResult {
+fn confine(call: &Call, rule: &mut ContentRule) -> Result<Option<ContextName>, RequestError> {
     let context = context(call)?;
     if let Some(context) = &context {
         if rule.subjects.is_empty() {
@@ -95,6 +121,12 @@ async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> HandlerResul
             glob.0 = format!(":{}:{}", context.as_str(), glob.0);
         }
     }
+    Ok(context)
+}
+
+/// Stores a content rule and responds with it.
+async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> HandlerResult {
+    let context = confine(call, &mut rule)?;
     call.registry().set_content_rule(context.as_ref(), &rule, replaces).await?;
     json(&api::ContentRule::from(&rule))
 }

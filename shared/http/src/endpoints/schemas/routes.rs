@@ -123,9 +123,10 @@ async fn by_id(call: Call) -> HandlerResult {
     let query = IdQuery { find_tags, ..id_query(&call) };
     let id = schema_id(&call)?;
     let found = call.registry().schema_by_id(id, &query).await?;
-    let asked = || Subject::parse(query.subject.as_deref().unwrap_or_default()).context().clone();
-    let context = found.subject.as_ref().map_or_else(asked, |subject| subject.context().clone());
-    let response = json(&show_by_id(&found))?.using(FetchedSchema::Id(context, id), FetchKind::Read);
+    let asked = Subject::parse(query.subject.as_deref().unwrap_or_default());
+    let context = found.subject.as_ref().unwrap_or(&asked).context().clone();
+    let named = found.subject.clone().filter(|subject| subject.name() == asked.name());
+    let response = json(&show_by_id(&found))?.using(FetchedSchema::Id(context, id), FetchKind::Read, named);
     Ok(if let Some(version) = found.version { response.about(version, found.state) } else { response })
 }
 
@@ -168,7 +169,7 @@ pub(crate) static TEXT_BY_ID: Route = Route::get(
 async fn text_by_id(call: Call) -> HandlerResult {
     let id = schema_id(&call)?;
     let (text, context) = call.registry().text_by_id(id, &id_query(&call)).await?;
-    Ok(HandlerOutput::with(text).using(FetchedSchema::Id(context, id), FetchKind::Read))
+    Ok(HandlerOutput::with(text).using(FetchedSchema::Id(context, id), FetchKind::Read, None))
 }
 
 pub(crate) static SUBJECTS: Route = Route::get(
@@ -239,7 +240,7 @@ async fn by_guid(call: Call) -> HandlerResult {
     let text = call.param("guid");
     let guid = Guid::parse(text).ok_or_else(|| RegistryError::SchemaIdNotFound(text.to_owned()))?;
     let found = call.registry().schema_by_guid(guid, &call.query.text(&FORMAT)).await?;
-    Ok(json(&show_by_id(&found))?.using(FetchedSchema::Guid(guid), FetchKind::Read))
+    Ok(json(&show_by_id(&found))?.using(FetchedSchema::Guid(guid), FetchKind::Read, None))
 }
 
 pub(crate) static IDS: Route = Route::get(

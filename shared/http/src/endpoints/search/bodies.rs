@@ -16,6 +16,7 @@ pub(crate) fn show_found(found: &FoundVersion) -> api::FoundVersion<'_> {
         owners: Cow::Borrowed(&found.matches.owners),
         match_count: found.matches.count,
         matches: found.matches.shown.iter().map(show_match).collect(),
+        unjudged: found.is_unjudged,
     }
 }
 

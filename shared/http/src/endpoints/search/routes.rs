@@ -2,7 +2,7 @@
 
 use super::bodies::show_found;
 use crate::Limits;
-use crate::protocol::parameters::{CURSOR, DELETED, LATEST_ONLY, LIMIT, OFFSET, Parameter, SUBJECT_PREFIX};
+use crate::protocol::parameters::{CURSOR, DELETED, LATEST_ONLY, LIMIT, OFFSET, Parameter, SUBJECT_PREFIX, flag};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named, Text};
 use crate::service::call::{Call, HandlerResult, json_page};
@@ -23,6 +23,12 @@ static TERMS: Parameter = Parameter {
               Case is ignored.",
 };
 
+static IMPORTS: Parameter = flag(
+    "imports",
+    "Whether a search with `tag:` or `field:` takes the types that a version imports as a part of it. It then reads \
+     every subject. Versions that cannot be judged are listed with `unjudged`.",
+);
+
 pub(crate) static GET: Route = Route::get(
     "/search",
     &get,
@@ -39,7 +45,7 @@ pub(crate) static GET: Route = Route::get(
     "Without a prefix, all contexts are searched. A page has 100 versions by default. Its work is bounded, so a short or \
      empty page may have a next one. Only in registrar.",
 )
-.query(&[&TERMS, &SUBJECT_PREFIX, &DELETED, &LATEST_ONLY, &OFFSET, &LIMIT, &CURSOR])
+.query(&[&TERMS, &SUBJECT_PREFIX, &DELETED, &LATEST_ONLY, &IMPORTS, &OFFSET, &LIMIT, &CURSOR])
 .example_query("q=email")
 .errors(&[NotFound]);
 
@@ -53,6 +59,7 @@ async fn get(call: Call) -> HandlerResult {
         prefix: SubjectPrefix::parse(call.query.first(&SUBJECT_PREFIX).unwrap_or(":*:")),
         deleted: call.query.flag(&DELETED),
         latest_only: call.query.flag(&LATEST_ONLY),
+        imports: call.query.flag(&IMPORTS),
         window: call.window(Limits { default: 100, max: 1_000 })?,
     };
     json_page(&call.registry().search_versions(&query).await?, show_found)

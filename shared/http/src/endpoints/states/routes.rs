@@ -1,12 +1,12 @@
 //! The routes that read and set a version's state (enabled, deprecated or disabled), undelete a version, and summarize
 //! a subject. They are not in Confluent's API (`docs/guides/versions.md`).
 
-use super::bodies::{STATE_REQUEST, read, show_state, show_summary};
+use super::bodies::{NOTE_REQUEST, STATE_REQUEST, read, read_note, show_state, show_summary};
 use crate::protocol::conditions::{IF_ID, IF_MODE};
 use crate::protocol::dry_run::NO_DRY_RUN;
 use crate::protocol::parameters::{ALLOW_PLAIN, DELETED, FORCE_REGISTER, Parameter, flag, text};
 use crate::protocol::request_error::RequestError;
-use crate::protocol::shape::Shape::Named;
+use crate::protocol::shape::Shape::{Named, Object};
 use crate::service::call::{Call, HandlerResult, json};
 use crate::service::route::{Route, RouteInfo, Success};
 use crate::service::rule::AccessRule;
@@ -17,7 +17,7 @@ use registrar_api::ErrorCode::{
     Disabled, Incompatible, InvalidSchema, InvalidState, InvalidVersion, LegacyIncompatible, SchemaTooLarge,
     SubjectNotFound, VersionNotFound,
 };
-use registrar_model::{VersionSpec, VersionState};
+use registrar_model::{Update, VersionSpec, VersionState};
 use registrar_registry::{AssumedLive, StatedVersion};
 
 const GROUP: &str = "Versions";
@@ -34,9 +34,17 @@ fn respond(stated: &StatedVersion) -> HandlerResult {
     Ok(json(&show_state(stated))?.about(stated.version, stated.state))
 }
 
-async fn set(call: &Call, state: VersionState) -> HandlerResult {
+async fn set(call: &Call, state: VersionState, note: &Update<String>) -> HandlerResult {
     let registry = call.registry().allowing_plain_text(call.query.flag(&ALLOW_PLAIN));
-    respond(&registry.set_version_state(&call.subject(), call.version()?, state).await?)
+    respond(&registry.set_version_state(&call.subject(), call.version()?, state, note).await?)
+}
+
+/// Reads the note of a request that needs no body.
+fn optional_note(call: &Call) -> Result<Update<String>, RequestError> {
+    match call.read("note.request", |body| read_note(body, &NOTE_REQUEST)) {
+        Err(RequestError::MissingBody(_)) => Ok(Update::Keep),
+        read => read,
+    }
 }
 
 pub(crate) static GET: Route = Route::get(
@@ -72,7 +80,8 @@ pub(crate) static PUT: Route = Route::put(
 .query(&[&ALLOW_PLAIN, &IF_ID, &IF_MODE]);
 
 async fn put(call: Call) -> HandlerResult {
-    set(&call, call.read("setVersionState.request", read)?).await
+    let (state, note) = call.read("setVersionState.request", read)?;
+    set(&call, state, &note).await
 }
 
 pub(crate) static DEPRECATE: Route = Route::post(
@@ -82,11 +91,12 @@ pub(crate) static DEPRECATE: Route = Route::post(
 )
 .details("The version works as before, and responses about it have `Deprecation` and `Warning`. Only in registrar.")
 .writes()
+.optional_body(Object(&NOTE_REQUEST), r#"{"note":"Use version 3"}"#)
 .errors(ERRORS)
 .with_state_headers();
 
 async fn deprecate(call: Call) -> HandlerResult {
-    set(&call, VersionState::Deprecated).await
+    set(&call, VersionState::Deprecated, &optional_note(&call)?).await
 }
 
 pub(crate) static DISABLE: Route = Route::post(
@@ -100,11 +110,12 @@ pub(crate) static DISABLE: Route = Route::post(
 )
 .writes()
 .query(&[&ALLOW_PLAIN])
+.optional_body(Object(&NOTE_REQUEST), r#"{"note":"Use version 3"}"#)
 .errors(&[SubjectNotFound, VersionNotFound, InvalidVersion, Incompatible])
 .with_state_headers();
 
 async fn disable(call: Call) -> HandlerResult {
-    set(&call, VersionState::Disabled).await
+    set(&call, VersionState::Disabled, &optional_note(&call)?).await
 }
 
 pub(crate) static ENABLE: Route =
@@ -115,7 +126,7 @@ pub(crate) static ENABLE: Route =
         .with_state_headers();
 
 async fn enable(call: Call) -> HandlerResult {
-    set(&call, VersionState::Enabled).await
+    set(&call, VersionState::Enabled, &Update::Clear).await
 }
 
 static TRIAL_AFTER: Parameter = text(

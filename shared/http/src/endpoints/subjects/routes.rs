@@ -87,7 +87,7 @@ async fn lookup(call: Call) -> HandlerResult {
         let has_rules = found.content.rule_set.is_some();
         Box::pin(call.registry().refuse_version_without_rules(&found.subject, found.version, has_rules)).await?;
     }
-    Ok(json(&show_version(&found))?.about(found.version, found.state).using_id(found.subject.context(), found.id))
+    Ok(json(&show_version(&found))?.about(found.version, found.state).using_id(&found.subject, found.id))
 }
 
 pub(crate) static DELETE: Route = Route::delete(
@@ -139,5 +139,5 @@ async fn with_metadata(call: Call) -> HandlerResult {
         ..VersionOptions::default()
     };
     let found = call.registry().latest_with_metadata(&call.subject(), &properties, &options).await?;
-    Ok(json(&show_version(&found))?.about(found.version, found.state).using_id(found.subject.context(), found.id))
+    Ok(json(&show_version(&found))?.about(found.version, found.state).using_id(&found.subject, found.id))
 }

@@ -127,7 +127,7 @@ async fn register(call: Call) -> HandlerResult {
 
     Ok(HandlerOutput { warning, ..json(&show_registered(&registered))? }
         .about(registered.version, registered.state)
-        .using_id(call.subject().context(), registered.id))
+        .using_id(&call.subject(), registered.id))
 }
 
 pub(crate) static GET: Route = Route::get(
@@ -159,7 +159,7 @@ async fn get(call: Call) -> HandlerResult {
     {
         shown.created_by = Some(author.into());
     }
-    Ok(json(&shown)?.about(found.version, found.state).using_id(found.subject.context(), found.id))
+    Ok(json(&shown)?.about(found.version, found.state).using_id(&found.subject, found.id))
 }
 
 fn options(call: &Call) -> VersionOptions {
@@ -191,9 +191,7 @@ pub(crate) static TEXT: Route = Route::get(
 
 async fn text(call: Call) -> HandlerResult {
     let found = call.registry().version(&call.subject(), call.version()?, &options(&call)).await?;
-    Ok(HandlerOutput::with(found.content.text)
-        .about(found.version, found.state)
-        .using_id(found.subject.context(), found.id))
+    Ok(HandlerOutput::with(found.content.text).about(found.version, found.state).using_id(&found.subject, found.id))
 }
 
 pub(crate) static REFERENCED_BY: Route = Route::get(

@@ -16,7 +16,7 @@ use registrar_registry::{RegistryError, UsedVersion};
 
 const MAX_USERS: usize = 20;
 
-pub(super) static USED_SUBJECT: Parameter = text("subject", "The subject. It must be given.");
+static USED_SUBJECT: Parameter = text("subject", "The subject. It must be given.");
 static USED_VERSION: Parameter = integer("version", 1, "Only this version; all if absent.");
 
 pub(crate) static GET: Route = Route::get(
@@ -59,12 +59,12 @@ async fn get(call: Call) -> HandlerResult {
     })
 }
 
-pub(super) fn asked_subject(call: &Call) -> Result<Subject, RequestError> {
+fn asked_subject(call: &Call) -> Result<Subject, RequestError> {
     let missing = || RequestError::BadRequest("Query parameter 'subject' is missing".to_owned());
     Ok(Subject::parse(call.query.first(&USED_SUBJECT).ok_or_else(missing)?))
 }
 
-fn millis(day: u64) -> u64 {
+pub(super) fn millis(day: u64) -> u64 {
     day.saturating_mul(DAY_MILLIS)
 }
 
@@ -76,6 +76,7 @@ fn show(used: &UsedVersion) -> api::VersionUsage<'_> {
                 principal: fetch.principal.as_str().into(),
                 kind: fetch.kind.name().into(),
                 last_day: millis(fetch.day),
+                shared: used.is_shared && fetch.subject.is_none(),
             })
             .collect()
     });

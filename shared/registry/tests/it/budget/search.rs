@@ -30,7 +30,14 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
         ("search 200 subjects, 10 of all", budget(4, 31.0, 0.0), "field:comm*", 10),
     ] {
         let (terms, window) = (SearchTerms::parse(terms).unwrap(), PageRequest { limit: 10, ..PageRequest::ALL });
-        let query = SearchQuery { terms, prefix: SubjectPrefix::parse(""), deleted: false, latest_only: false, window };
+        let query = SearchQuery {
+            terms,
+            prefix: SubjectPrefix::parse(""),
+            deleted: false,
+            latest_only: false,
+            imports: false,
+            window,
+        };
         assert_eq!(
             bench.row(name, budget, Box::pin(registry.search_versions(&query))).await.unwrap().items.len(),
             count

@@ -2,6 +2,7 @@
 
 use registrar_harness::TestTable;
 use registrar_harness::schemas::{number, record, referring, register, subject};
+use registrar_model::Update;
 use registrar_model::VersionState::{Deprecated, Disabled, Enabled};
 use registrar_model::{Version, VersionSpec};
 use registrar_registry::{RegisterOptions, VersionOptions};
@@ -18,7 +19,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
 
 async fn one_subject(bench: &mut Bench) {
     let (registry, s, options) = (bench.at.registry.clone(), subject("s"), VersionOptions::default());
-    let set = |version, state| registry.set_version_state(&s, number(version), state);
+    let set = |version, state| registry.set_version_state(&s, number(version), state, &Update::Keep);
     let latest = || registry.version(&s, VersionSpec::Latest, &options);
     for i in 0..3 {
         register(&registry, "s", text(i)).await.unwrap();
@@ -52,6 +53,6 @@ async fn with_referrers(bench: &mut Bench) {
     registry.delete_subject(&h, false).await.unwrap();
     let undeleted = registry.undelete_version(&h, Version::FIRST, false);
     bench.row("undelete a version with a reference", budget(9, 8.0, 24.0), undeleted).await.unwrap();
-    let disabled = registry.set_version_state(&t, number(1), Disabled);
+    let disabled = registry.set_version_state(&t, number(1), Disabled, &Update::Keep);
     bench.row("disable a version with 20 referrers", budget(6, 9.0, 12.0), disabled).await.unwrap();
 }

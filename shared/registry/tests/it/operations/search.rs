@@ -32,8 +32,14 @@ fn content(text: String, metadata: Option<Metadata>) -> SchemaContent {
 /// Follows the cursors to the end.
 async fn pages(registry: &Registry, terms: &str, limit: usize) -> Vec<Vec<String>> {
     let (terms, window) = (SearchTerms::parse(terms).unwrap(), PageRequest { limit, ..PageRequest::ALL });
-    let mut query =
-        SearchQuery { terms, prefix: SubjectPrefix::parse(":*:"), deleted: false, latest_only: false, window };
+    let mut query = SearchQuery {
+        terms,
+        prefix: SubjectPrefix::parse(":*:"),
+        deleted: false,
+        latest_only: false,
+        imports: false,
+        window,
+    };
     let mut pages = Vec::new();
     loop {
         let page = Box::pin(registry.search_versions(&query)).await.unwrap();

@@ -1,6 +1,7 @@
 //! `Key::parse` undoes `Key::address`, for every kind of key and for names that look like parts of keys.
 
 use super::*;
+use crate::FetchKind;
 use fastrand::Rng;
 use registrar_model::DekAlgorithm;
 use std::collections::HashSet;
@@ -67,8 +68,9 @@ fn one_of_each_kind(random: &mut Rng) -> Vec<Key> {
         Key::Exporter(name(random)),
         Key::ExporterProgress(number),
         Key::ExportMarks(number, hash, version.get()),
-        Key::Fetch(FetchedSchema::Id(context, id), FetchKind::Read, name(random)),
-        Key::Fetch(FetchedSchema::Guid(guid), FetchKind::Write, name(random)),
+        Key::Fetch(FetchedSchema::Id(context, id), FetchKind::Read, Some(crate::SubjectDigest(7)), name(random)),
+        Key::Fetch(FetchedSchema::Guid(guid), FetchKind::Write, None, name(random)),
+        Key::FetchBy(name(random), name(random)),
         Key::Refusal(name(random)),
         Key::EndedSession(name(random)),
         Key::Policy,

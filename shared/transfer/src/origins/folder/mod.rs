@@ -52,6 +52,8 @@ struct VersionDetails {
     deleted: bool,
     #[serde(skip_serializing_if = "StoredState::is_enabled")]
     state: StoredState,
+    #[serde(rename = "stateNote", skip_serializing_if = "Option::is_none")]
+    note: Option<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     references: Vec<StoredReference>,
     #[serde(skip_serializing_if = "Option::is_none")]

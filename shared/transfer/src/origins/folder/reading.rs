@@ -201,7 +201,7 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
             (FolderIds::Required, Some(schema_type)) => (schema_type, files::read(file)?),
             (FolderIds::Required, None) => return Err(at(file)("a version ends in .avsc, .proto or .json")),
         };
-        let VersionDetails { id, guid, deleted, state, references, metadata, rule_set } =
+        let VersionDetails { id, guid, deleted, state, note, references, metadata, rule_set } =
             versions.remove(&number).unwrap_or_default();
         let id = match (id, ids) {
             (Some(id), _) => id,
@@ -211,7 +211,7 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
 
         let content =
             Content { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema: text.into() };
-        let version = StoredVersion { id, guid, deleted, state, content };
+        let version = StoredVersion { id, guid, deleted, state, note, content };
         if inventory.insert(VersionKey::new(&scope, number), version).is_some() {
             return Err(at(file)("another file has this version"));
         }

@@ -294,7 +294,7 @@ fn files_of(inventory: &Inventory, scope: &Subject, entries: &[Entry<'_>]) -> Re
 
     let mut schemas = BTreeMap::new();
     for (key, version) in inventory.versions_of(scope) {
-        let StoredVersion { id, guid, deleted, state, content } = version.clone();
+        let StoredVersion { id, guid, deleted, state, note, content } = version.clone();
         let Content { schema_type, references, metadata, rule_set, schema } = content;
         let known_type = EXTENSIONS.into_iter().find(|(name, _)| *name == schema_type);
         let (_, extension) = known_type.ok_or_else(|| format!("{key} has the unknown type {schema_type}"))?;
@@ -302,7 +302,7 @@ fn files_of(inventory: &Inventory, scope: &Subject, entries: &[Entry<'_>]) -> Re
         let text = if is_json { indented(&schema) } else { schema.to_string() };
         schemas.insert(key.number, (format!("v{}.{extension}", key.number), text));
 
-        let details = VersionDetails { id: Some(id), guid, deleted, state, references, metadata, rule_set };
+        let details = VersionDetails { id: Some(id), guid, deleted, state, note, references, metadata, rule_set };
         manifest.versions.insert(key.number, details);
     }
     Ok(ScopeFolder { manifest, schemas })

@@ -51,6 +51,7 @@ fn versioned(content: SchemaContent, ts: Option<u64>, deleted: Option<bool>) -> 
     let (version, id) = (Version::FIRST, SchemaId::new(7).unwrap());
     VersionedSchema {
         created_by: None,
+        state_note: None,
         state: registrar_model::DatedState::Enabled,
         subject,
         version,
