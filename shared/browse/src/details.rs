@@ -140,18 +140,29 @@ pub async fn details_by_name<R: Transport>(
     subjects: &[&Subject],
 ) -> Result<Vec<Details>, R::Error> {
     let mut details = Vec::with_capacity(subjects.len());
+    for call in naming_subjects(list, subjects, usize::MAX) {
+        details.extend(registry.call(call).await?);
+    }
+    Ok(details)
+}
+
+/// Returns as many copies of `request` as it takes to name all `subjects` in the parameter `subject`, each with at most
+/// `most` of them.
+pub fn naming_subjects<T>(request: &Call<T>, subjects: &[&Subject], most: usize) -> Vec<Call<T>> {
+    let mut calls = Vec::new();
     let mut rest = subjects.iter().peekable();
     while rest.peek().is_some() {
-        let mut call = list.clone();
+        let mut call = request.clone();
+        let mut named = rest.by_ref().take(most);
         while call.path.len() < URL_BYTES
-            && let Some(subject) = rest.next()
+            && let Some(subject) = named.next()
         {
             // A name without a context would be taken for one in the context of the registry's URL.
             call = call.with("subject", format!(":{}:{}", subject.context().as_str(), subject.name()));
         }
-        details.extend(registry.call(call).await?);
+        calls.push(call);
     }
-    Ok(details)
+    calls
 }
 
 /// Reads the details of the subjects that a `subjectPrefix` selects, but stops after the page with the `most`th.

@@ -10,7 +10,9 @@ mod names;
 mod paged;
 mod version_ranges;
 
-pub use details::{Details, DetailsFilter, ListedState, OwnSetting, SortColumn, details_by_name, details_by_prefix};
+pub use details::{
+    Details, DetailsFilter, ListedState, OwnSetting, SortColumn, details_by_name, details_by_prefix, naming_subjects,
+};
 pub use found::{FoundSubject, SchemaSearch};
 pub use importers::{
     ImportStatus, ImporterOwners, ImportingSubject, OwnerCount, by_subject, importers_call, latest_imports,

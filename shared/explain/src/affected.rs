@@ -128,29 +128,23 @@ pub async fn referring_versions<R: RegistryAccess>(
 }
 
 /// Returns sentences on who is affected if `new` is registered: the subjects that refer to the latest version, and the
-/// recently fetched versions that `new` cannot read, with their users. At most `MAX_NAMED` versions are compared, and
-/// none if the registry does not show the subject's usage to the caller.
+/// recently fetched versions that `new` cannot read or that are `harmed`, with their users. At most `MAX_NAMED` versions
+/// are compared, and none if the registry does not show the subject's usage to the caller.
 pub async fn by_change<R: RegistryAccess>(
     registry: &R,
     subject: &Subject,
     new: &Schema,
+    harmed: &BTreeSet<u32>,
 ) -> Result<Vec<String>, R::Error> {
     let mut sentences = referrers(registry, subject, Some("latest".to_owned()), false).await?;
-    if visible(registry, calls::usage(subject).with("limit", 1)).await?.is_none() {
+    let recent_versions = recently_used(registry, subject).await?;
+    if recent_versions.is_empty() {
         return Ok(sentences);
     }
 
     let config = visible(registry, view::config_in_force(subject)).await?.unwrap_or_default();
     let policy = config.checks().policy;
 
-    let usage = whole_usage(registry, subject, None).await?;
-    let now_millis =
-        SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX);
-    let recent_versions: Vec<_> = usage
-        .recently_fetched(now_millis)
-        .into_iter()
-        .map(|used| (used.version, describe_recent_users(used, now_millis, usage.hidden_users_clause())))
-        .collect();
     if recent_versions.len() > MAX_NAMED {
         sentences.push(format!("Only {MAX_NAMED} of the {} versions in use were compared.", recent_versions.len()));
     }
@@ -164,15 +158,52 @@ pub async fn by_change<R: RegistryAccess>(
                 "The new schema cannot read version {version}, which was used in the last {} days{by_users}.",
                 SubjectUsage::RECENT_DAYS
             ));
+        } else if harmed.contains(&version) {
+            sentences.push(use_of_harmed(version, &by_users));
         }
     }
     Ok(sentences)
 }
 
+/// Returns a sentence for each of the `harmed` versions that was recently fetched, with its users as far as the caller
+/// may see them.
+pub async fn users_of_harmed<R: RegistryAccess>(
+    registry: &R,
+    subject: &Subject,
+    harmed: &BTreeSet<u32>,
+) -> Result<Vec<String>, R::Error> {
+    let mut used = recently_used(registry, subject).await?;
+    used.retain(|(version, _)| harmed.contains(version));
+    let mut sentences: Vec<_> =
+        used.iter().take(MAX_NAMED).map(|(version, users)| use_of_harmed(*version, users)).collect();
+    if used.len() > MAX_NAMED {
+        sentences.push(format!("{} more of the harmed versions are in use.", used.len() - MAX_NAMED));
+    }
+    Ok(sentences)
+}
+
+fn use_of_harmed(version: u32, by_users: &str) -> String {
+    format!("This harms version {version}, which was used in the last {} days{by_users}.", SubjectUsage::RECENT_DAYS)
+}
+
+/// Returns the recently fetched versions of a subject, each with the words that name its users. There are none if the
+/// registry does not show the subject's usage to the caller.
+async fn recently_used<R: RegistryAccess>(registry: &R, subject: &Subject) -> Result<Vec<(u32, String)>, R::Error> {
+    if visible(registry, calls::usage(subject).with("limit", 1)).await?.is_none() {
+        return Ok(Vec::new());
+    }
+    let usage = whole_usage(registry, subject, None).await?;
+    let now_millis =
+        SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX);
+    let described =
+        |used: &VersionUsage<'_>| (used.version, describe_recent_users(used, now_millis, usage.hidden_users_clause()));
+    Ok(usage.recently_fetched(now_millis).into_iter().map(described).collect())
+}
+
 /// Returns " by " followed by the principals that have recently used a version, or nothing if none is known.
 fn describe_recent_users(used: &VersionUsage<'_>, now: u64, hidden_clause: &str) -> String {
     let recent = used.users.iter().flatten().filter(|user| SubjectUsage::is_recent(user.last_day, now));
-    let names: BTreeSet<_> = recent.map(|user| format!("{} ({})", user.principal, user.kind)).collect();
+    let names: BTreeSet<_> = recent.map(|user| format!("{} ({})", user.principal, user.way())).collect();
     if names.is_empty() {
         return String::new();
     }

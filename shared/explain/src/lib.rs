@@ -15,6 +15,7 @@ pub mod assess;
 mod closed_all_of;
 mod contract_changes;
 mod declarations;
+pub mod deprecations;
 mod edits;
 mod example_text;
 mod explanation;

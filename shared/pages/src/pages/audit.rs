@@ -192,6 +192,7 @@ fn place(page: &Page<'_>, event: &Event) -> Markup {
             "the registry"
         } @else if subject.is_context() { (links::scope(page, subject)) } @else { (links::subject(page, subject)) }
         @if let Some(id) = event.id { ", id " samp { (id) } }
+        @if let Some(owner) = &event.owner { ", owned by " bdi { (owner) } }
     }
 }
 

@@ -214,7 +214,7 @@ pub(super) async fn changes_since_latest(page: &Page<'_>, judged: &CheckedSchema
     let schema = page.api.comparable(subject.context(), judged.content).await?.schema;
     let mut affected = Markup::default();
     if judged.assessed.is_some() {
-        let lines = affected::by_change(&page.api, subject, &schema).await;
+        let lines = affected::by_change(&page.api, subject, &schema, &std::collections::BTreeSet::new()).await;
         affected = section_or_notice(lines.map(|lines| section(page, "Who is affected", &lines)))?;
     }
     Ok(html! {

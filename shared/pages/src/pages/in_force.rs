@@ -17,21 +17,22 @@ pub(crate) enum MemberKind {
     Level,
     Policy,
     Switch,
-    Group,
+    Text,
     Alias,
     Json,
 }
 
 /// The members of a configuration, each with its label.
-pub(crate) const MEMBERS: [(&str, &str, MemberKind); 14] = [
+pub(crate) const MEMBERS: [(&str, &str, MemberKind); 15] = [
     ("compatibilityLevel", "Compatibility level", MemberKind::Level),
     ("compatibilityPolicy", "Compatibility policy", MemberKind::Policy),
+    ("owner", "Owner", MemberKind::Text),
     ("normalize", "Normalize", MemberKind::Switch),
     ("validateFields", "Validate fields", MemberKind::Switch),
     ("validateNewSchemas", "Validate new schemas", MemberKind::Switch),
     ("validateRules", "Validate rules", MemberKind::Switch),
     ("allowMisreadValues", "Allow misread values", MemberKind::Switch),
-    ("compatibilityGroup", "Compatibility group", MemberKind::Group),
+    ("compatibilityGroup", "Compatibility group", MemberKind::Text),
     ("alias", "Alias", MemberKind::Alias),
     ("aliasForDeks", "Alias for DEKs", MemberKind::Alias),
     ("defaultMetadata", "Default metadata", MemberKind::Json),

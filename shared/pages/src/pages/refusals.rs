@@ -82,7 +82,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 pub(super) async fn list(
     page: &Page<'_>,
     subject: &Subject,
-    Refusals { stored, alone, own, refusals }: &Refusals,
+    Refusals { stored, alone, own, refusals, .. }: &Refusals,
     this_page: &Address,
 ) -> Result<Markup, PageError> {
     let asked = page.fields.given("request");

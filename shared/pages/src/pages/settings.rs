@@ -196,7 +196,7 @@ fn member_control(scope: &Subject, name: &str, label: &str, kind: MemberKind, te
         MemberKind::Policy => choice(Policy::ALL.iter().map(|policy| policy.name()).collect()),
         MemberKind::Switch => choice(vec!["true", "false"]),
         MemberKind::Alias if scope.is_context() => hidden(name, &text),
-        MemberKind::Group | MemberKind::Alias => text_field(label, name, text),
+        MemberKind::Text | MemberKind::Alias => text_field(label, name, text),
         MemberKind::Json => text_area(label, name, text, 4),
     }
 }

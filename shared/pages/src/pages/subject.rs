@@ -15,8 +15,7 @@ use registrar_client::{Transport, deleted_with_subject};
 use registrar_model::Subject;
 use registrar_text::shorten;
 
-/// The most characters of a version's owners, from its metadata, that a subject's page shows. The tab Text shows all
-/// metadata.
+/// The most characters of its owners that a subject's page shows.
 const MAX_OWNER_CHARS: usize = 80;
 const VIEWS: [(&str, &str); 7] = [
     ("", "Fields"),
@@ -80,6 +79,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 @if let Some(known) = &known_refusals { (refusals::notice(page, known, stored.ts, &refusals_tab)) }
             }
             (facts(page, &summary, &stored))
+            (section_or_notice(version::deprecations(page, &stored).await)?)
             (last_fetch)
             nav.tabs aria-label="Views" {
                 @for (name, label) in VIEWS.into_iter().filter(is_offered) {
@@ -140,7 +140,7 @@ fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
     html! {
         dl.facts.brief {
             div { dt { "Type" } dd { (links::language(stored.content.schema_type)) } }
-            @if let Some(owner) = owner(stored) { div { dt { "Owner" } dd { bdi { (owner) } } } }
+            @if let Some(owner) = owner(summary) { div { dt { "Owner" } dd { bdi { (owner) } } } }
             div { dt { "Schema" } dd { (links::id(page, stored.subject.context(), stored.id)) } }
             @if let Some(level) = &summary.compatibility_level { div { dt { "Level" } dd { (level) } } }
             div { dt { "State" } dd { (badge(summary.state_of(stored.version))) } }
@@ -151,16 +151,9 @@ fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
     }
 }
 
-/// Returns the owners of a version, as a search by owner finds them: the values of the metadata properties `owner` and
-/// `owner_…`, unless they are sensitive.
-fn owner(stored: &StoredVersion) -> Option<String> {
-    let metadata = stored.content.metadata.as_ref()?;
-    let is_sensitive =
-        |name: &str| metadata["sensitive"].as_array().is_some_and(|all| all.iter().any(|one| one == name));
-    let properties = metadata["properties"].as_object()?.iter();
-    let owners = properties.filter(|(name, _)| name.split('_').next() == Some("owner") && !is_sensitive(name));
-    let values: Vec<_> = owners.filter_map(|(_, value)| value.as_str()).collect();
-    (!values.is_empty()).then(|| shorten(&values.join(", "), MAX_OWNER_CHARS))
+/// Returns the owners of a subject, as a search by owner finds them.
+fn owner(summary: &Summary) -> Option<String> {
+    (!summary.owners.is_empty()).then(|| shorten(&summary.owners.join(", "), MAX_OWNER_CHARS))
 }
 
 /// Shows the 404 page of a subject without versions. It leads to the subject's settings and drafts, which may exist.

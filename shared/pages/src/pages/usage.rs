@@ -66,7 +66,7 @@ fn fetches(used: &VersionUsage<'_>, usage: &SubjectUsage<'_>) -> Markup {
         @for (at, user) in users.iter().take(SHOWN).enumerate() {
             @if at == 0 { " by " } @else { ", " }
             bdi { (user.principal) }
-            " (" (user.kind) @if Some(user.last_day) != used.last_day { ", " (day(user.last_day)) } ")"
+            " (" (user.way()) @if Some(user.last_day) != used.last_day { ", " (day(user.last_day)) } ")"
         }
         @if users.len() > SHOWN { " and others" } @else if !users.is_empty() { (usage.hidden_users_clause()) }
     }

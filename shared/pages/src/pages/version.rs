@@ -14,6 +14,7 @@ use registrar_access::Action;
 use registrar_client::calls;
 use registrar_codecs::{SchemaId, SchemaKey, hex};
 use registrar_explain::affected;
+use registrar_explain::deprecations::ImportStates;
 use registrar_explain::exposure::LatestChange;
 
 /// The longest example message, in hex, that gets a link to the decoder. A longer one would not fit into the URL.
@@ -48,6 +49,23 @@ pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, view_name: &st
     })
 }
 
+/// Renders the note of a deprecated or disabled version, and a warning for each such version that it imports.
+pub(super) async fn deprecations(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
+    let references: Vec<_> = stored.content.references.iter().map(|one| (one.subject.as_str(), one.version)).collect();
+    let imports = ImportStates::default().deprecated_behind(&page.api, &stored.subject, &references).await?;
+    Ok(html! {
+        @if let (Some(state), Some(note)) = (&stored.state, &stored.state_note) {
+            p.notice.warn { "This version is " (state.to_lowercase()) ": " bdi { (note) } }
+        }
+        @for import in imports {
+            p.notice.warn {
+                "It imports " (links::subject(page, &import.subject)) ", version " (import.version) ", which is " (import.state)
+                @if let Some(note) = &import.note { ": " bdi { (note) } } @else { "." }
+            }
+        }
+    })
+}
+
 /// Shows the page that asks the visitor to confirm that a version is to be disabled, or with `state=DEPRECATED` that it
 /// is to be deprecated. It names the subjects that import the version.
 pub(crate) async fn confirm_state(page: &Page<'_>) -> PageResult {
@@ -66,6 +84,7 @@ pub(crate) async fn confirm_state(page: &Page<'_>) -> PageResult {
     let form = html! {
         (hidden("subject", &subject))
         (hidden("version", &number))
+        (crate::html::controls::text_field("Note for its users", "note", ""))
         div.actions {
             button.danger[disables] name="state" value=(state) { (verb) }
             a.button.quiet href=(page.to_version(&subject, number)) { "Cancel" }
@@ -138,6 +157,10 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
         return Ok(question);
     }
 
-    page.api.change(change.permit(calls::set_state(name_of(&subject), number, state))).await?;
+    let call = match page.fields.given("note") {
+        Some(note) => calls::set_noted_state(name_of(&subject), number, state, note),
+        None => calls::set_state(name_of(&subject), number, state),
+    };
+    page.api.change(change.permit(call)).await?;
     Ok(SuccessNotice::Saved.at(page.to_version(&subject, number)))
 }

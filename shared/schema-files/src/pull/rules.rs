@@ -13,6 +13,8 @@ use crate::project::config::{Names, PROJECT_FILE, Project, PulledRules};
 use crate::project::subjects::record_of;
 use crate::review::{GroupedWarnings, count_and_name};
 use registrar_client::{Failure, Reporter};
+use registrar_formats::advice::links;
+use registrar_model::SchemaType;
 use registrar_model::Subject;
 use registrar_text::name_some;
 use serde::Deserialize;
@@ -46,7 +48,20 @@ impl PulledFile {
         let selected = self.subjects.iter().filter_map(|subject| selection.get_key_value(subject));
         let contracts =
             selected.filter(|(_, own)| !own.is_empty()).map(|(subject, own)| (subject.clone(), own.clone())).collect();
-        PulledRule { subjects: self.subjects.clone(), ownership, checks: self.checks.unwrap_or_default(), contracts }
+        PulledRule {
+            subjects: self.subjects.clone(),
+            ownership,
+            checks: self.checks.unwrap_or_default(),
+            references: self.embedded_types(),
+            contracts,
+        }
+    }
+
+    /// Returns the Avro types that the registered version refers to, and that the file has inside.
+    fn embedded_types(&self) -> Vec<String> {
+        // A text that is no JSON uses nothing, and `push` reports it.
+        let needed = |text: &str| links(SchemaType::Avro, text).unwrap_or_default().needed;
+        self.referring_text.as_deref().map(needed).unwrap_or_default()
     }
 }
 
@@ -190,7 +205,7 @@ impl Destination {
             rules.merge(added, &below);
 
             for (file, checks) in files.iter().filter_map(|file| Some((file, file.checks?))) {
-                rules.set_checks(&relative(&self.folder.join(&file.file), top), checks);
+                rules.set_checks(&relative(&self.folder.join(&file.file), top), checks, &file.embedded_types());
             }
             rules.set_contracts(selection);
             return rules.to_text();
@@ -203,7 +218,10 @@ impl Destination {
             let is_new_with_contract = !contracts.is_empty() && !file.is_of_project && self.is_pushed(&file.file);
             if is_new_with_contract || !self.keeps_subjects(file) {
                 let subjects = self.names_in_rule(&file.subjects);
-                added.add_file(&file.file, PulledRule { subjects, contracts, ..PulledRule::default() });
+                added.add_file(
+                    &file.file,
+                    PulledRule { subjects, contracts, references: file.embedded_types(), ..PulledRule::default() },
+                );
             }
         }
         let mut rules = PulledRules::default();

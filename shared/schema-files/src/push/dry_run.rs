@@ -83,6 +83,7 @@ impl Push<'_> {
         self.by_depth("checking", changes, |(judged, _)| &judged.step, try_out).await?;
 
         self.warn_of_plan(&steps);
+        Box::pin(self.warn_of_deprecated_imports(&steps)).await;
         if let count @ 1.. = requests.untried.get() {
             self.options.reporter.note(&format!("the registry made no dry run for {count} of the schemas, so its own rules, limits and accepted formats are not checked"));
         }
@@ -212,6 +213,7 @@ impl Push<'_> {
             schemas: self.pending_schemas(&step.subject, &node.imports),
             level: if node.settings.version.is_some() { Some(Level::None) } else { step.level },
             policy: step.policy,
+            owner: step.owner.clone(),
             permitted_writer: self.options.is_dry_run,
             ..Pending::for_assessment()
         };

@@ -90,7 +90,11 @@ impl JudgedStep {
             .chain(accepted)
             .map(|line| printable_line(&format!("{prefix}{subject}: {line}")).into_owned());
 
-        headings.chain(explained_lines(file, self.report.all_findings(), &self.report.advice, style)).collect()
+        let users = self.report.affected.iter().map(|line| format!("  {}", printable_line(line)));
+        headings
+            .chain(explained_lines(file, self.report.all_findings(), &self.report.advice, style))
+            .chain(users)
+            .collect()
     }
 
     /// Returns the words for this step's action in the printed plan, such as "create from order.avsc". Returns `None`

@@ -26,13 +26,16 @@ pub(super) fn refusal_of_alias_settings(stored: &StoredSubject, wanted: &Setting
 }
 
 impl Push<'_> {
-    /// Records in a step the level and the policy of the project that are not in force for its subject.
+    /// Records in a step the level, the policy and the owner of the project that are not in force for its subject.
     pub(super) fn compare_settings(&self, step: &mut Step, stored: &StoredSubject) -> Result<(), Failure> {
         let node = &self.graph.nodes[step.node];
         let config = || stored.config.as_ref().map_err(Failure::clone);
         step.level = self.level_to_set(node, &step.subject, config())?;
         if let Some(wanted) = node.settings.policy {
             step.policy = (config()?.checks().policy != wanted).then_some(wanted);
+        }
+        if let Some(wanted) = &node.settings.owner {
+            step.owner = (config()?.owner() != Some(wanted)).then(|| wanted.clone());
         }
         Ok(())
     }

@@ -21,6 +21,7 @@ mod pending;
 mod plan;
 mod planning;
 mod pulled_files;
+mod pulled_references;
 mod read_back;
 mod revert;
 mod roles;
@@ -48,7 +49,7 @@ pub use written::WrittenStep;
 use crate::files::tree::FileTree;
 use crate::project::graph::{ImportGraph, read_files};
 use crate::project::search::FileSearch;
-use crate::review::{GroupedWarnings, ImportedFiles, Review};
+use crate::review::{GroupedWarnings, ImportedFiles, ReferringText, Review};
 use registrar_api::SchemaReference;
 use registrar_client::{Failure, RegistryClient, Reporter, Workers, calls};
 use registrar_explain::judge::{Approvals, Effort};
@@ -67,6 +68,8 @@ pub struct Push<'a> {
     graph: ImportGraph,
     /// The indices of the schemas that get no step, because they are copies which no schema imports.
     unused_copies: HashSet<usize>,
+    /// The pulled files that refer to registered versions of their shared types, and not to files, by their places.
+    earlier_imports: HashMap<usize, ReferringText>,
     /// The warnings of the running stage, which are printed when all its steps are done.
     warnings: GroupedWarnings,
     /// The version number that each schema is known to have in the registry, by the schema's index in the graph and its
@@ -156,6 +159,7 @@ impl<'a> Push<'a> {
             client,
             graph,
             unused_copies: HashSet::new(),
+            earlier_imports: HashMap::new(),
             warnings: GroupedWarnings::default(),
             versions: RefCell::default(),
             registrations: RefCell::default(),

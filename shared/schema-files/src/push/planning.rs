@@ -17,6 +17,7 @@ impl Push<'_> {
     pub async fn compare(&mut self) -> Result<Compared, PlanError> {
         self.keep_earlier_names().await?;
         self.graph.refuse_shared_subjects();
+        Box::pin(self.restore_pulled_references()).await?;
 
         let mut steps = self.first_steps();
         steps.sort_by_cached_key(|step| (self.graph.nodes[step.node].depth, step.subject.clone()));
@@ -46,6 +47,7 @@ impl Push<'_> {
                 let subject_use = self.use_of(&node.settings, subject, imported.contains(&place));
                 let mut step =
                     Step::new(place, subject, &node.schema.own.label, node.settings.for_subject(subject), subject_use);
+                step.referring = self.earlier_imports.get(&place).cloned();
                 if let Some(report) = report_of_fault(node) {
                     step.refuse(report);
                     steps.push(step);
@@ -87,7 +89,7 @@ impl Push<'_> {
         };
         Box::pin(self.compare_file(step, stored, latest)).await?;
         Box::pin(self.warn_of_violated_level(step, stored)).await;
-        if step.adds_version() {
+        if step.adds_version() && step.referring.is_none() {
             step.referring = Box::pin(ReferringText::find(self.client, stored, &node.schema, &step.settings)).await?;
         }
         Ok(())
@@ -103,7 +105,7 @@ impl Push<'_> {
         let node = &self.graph.nodes[step.node];
         step.before = Some(LatestBefore {
             number: latest.typed.version,
-            has_references: !latest.typed.references.is_empty(),
+            references: latest.typed.references.clone(),
             embedded_documents: find_embedded_documents(node, &latest.typed),
         });
         step.action = Action::Update;

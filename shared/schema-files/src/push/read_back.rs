@@ -103,6 +103,18 @@ impl Push<'_> {
                 Err(why) => writes.read_back = ReadBack::Failed(why),
             }
         }
+        if let Some(owner) = step.owner.clone()
+            && !self.is_known_registrar.get()
+        {
+            match registered::config(self.client, &step.subject).await {
+                Ok(stored) if stored.owner() == Some(&owner) => {}
+                Ok(_) => {
+                    writes.dropped.push(format!("the owner {owner}"));
+                    step.owner = None;
+                }
+                Err(why) => writes.read_back = ReadBack::Failed(why),
+            }
+        }
         writes.has_settings = !step.config().is_empty();
         Ok(())
     }

@@ -139,7 +139,7 @@ impl Submission<'_> {
 
     /// Returns the file's settings without those that `register` does not send.
     fn settings_of_registration(&self) -> Settings {
-        let settings = Settings { level: None, policy: None, ..self.settings.clone() };
+        let settings = Settings { level: None, policy: None, owner: None, ..self.settings.clone() };
         if self.sends_contract { settings } else { Settings { metadata: None, rules: None, ..settings } }
     }
 

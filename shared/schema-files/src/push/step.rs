@@ -3,6 +3,7 @@
 use super::status::FoundVersion;
 use crate::project::config::settings::Settings;
 use crate::review::{Finding, GroupedWarnings, ReferringText, SchemaReport, SchemaResult};
+use registrar_api::SchemaReference;
 use registrar_explain::assess::RegistryRules;
 use registrar_explain::exposure::SubjectUse;
 use registrar_model::{Level, Policy, Subject};
@@ -44,6 +45,8 @@ pub struct Step {
     pub(super) level: Option<Level>,
     /// The JSON Schema compatibility policy that this step sets on the subject, if it must change.
     pub(super) policy: Option<Policy>,
+    /// The owner that the push gives the subject, if another one or none is in force.
+    pub(super) owner: Option<String>,
     /// The subject's latest version before the push, or `None` if it had no version.
     pub(super) before: Option<LatestBefore>,
     pub(super) purpose: Purpose,
@@ -61,7 +64,7 @@ pub struct Step {
 /// The latest version of a subject before a push.
 pub(super) struct LatestBefore {
     pub(super) number: u32,
-    pub(super) has_references: bool,
+    pub(super) references: Vec<SchemaReference<'static>>,
     /// The JSON documents that this version takes from references, and that the file has inside.
     pub(super) embedded_documents: Vec<String>,
 }
@@ -92,6 +95,7 @@ impl Step {
             action: Action::Create,
             level: None,
             policy: None,
+            owner: None,
             before: None,
             purpose: Purpose::Edit,
             is_transitive: false,
@@ -181,13 +185,18 @@ impl Step {
 
     pub(super) fn setting_names(&self) -> impl Iterator<Item = String> {
         let level = self.level.map(|level| format!("level {}", level.name()));
-        level.into_iter().chain(self.policy.map(|policy| format!("policy {}", policy.name())))
+        let policy = self.policy.map(|policy| format!("policy {}", policy.name()));
+        let owner = self.owner.as_ref().map(|owner| format!("owner {owner}"));
+        [level, policy, owner].into_iter().flatten()
     }
 
     /// Returns the compatibility level and policy that the push must set on the subject, as the body of that request.
     pub(super) fn config(&self) -> Map<String, Value> {
-        let options =
-            [("compatibility", self.level.map(Level::name)), ("compatibilityPolicy", self.policy.map(Policy::name))];
+        let options = [
+            ("compatibility", self.level.map(Level::name)),
+            ("compatibilityPolicy", self.policy.map(Policy::name)),
+            ("owner", self.owner.as_deref()),
+        ];
         options.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?.into()))).collect()
     }
 

@@ -8,8 +8,9 @@ use crate::project::config::settings::Ownership;
 use crate::project::graph::SchemaNode;
 use crate::review::registered;
 use crate::review::{count_and_name, warn_of_misspelt_logical_types};
-use registrar_api::Schema;
+use registrar_api::{Schema, SchemaReference};
 use registrar_client::{Failure, Reporter, calls};
+use registrar_explain::deprecations::ImportStates;
 use registrar_formats::advice::ProducerAdvice;
 use registrar_formats::advice::links;
 use registrar_model::SchemaType;
@@ -70,14 +71,14 @@ impl Push<'_> {
 
     pub(super) fn warn_of_first_references(&self, plan: &[JudgedStep]) {
         let mut subjects = BTreeSet::new();
-        for step in plan
-            .iter()
-            .filter(|step| step.adds_version() && !step.before.as_ref().is_some_and(|before| before.has_references))
-        {
+        for step in plan.iter().filter(|step| {
+            step.adds_version() && step.before.as_ref().is_none_or(|before| before.references.is_empty())
+        }) {
             let node = &self.graph.nodes[step.node];
             if node.schema.own.schema_type == SchemaType::Avro
                 && !node.imports.is_empty()
                 && node.settings.inline.is_none()
+                && node.settings.pulled_references.is_empty()
             {
                 // A subject with versions may have consumers already, so such subjects are named first.
                 subjects.insert((step.latest().is_none(), step.subject.as_str()));
@@ -88,6 +89,41 @@ impl Push<'_> {
         if !names.is_empty() {
             self.options.reporter.warn(&first_references_warning(&names, self.options.reporter));
         }
+    }
+
+    /// Warns of the project's own subjects that import a deprecated or disabled version, now or after the push.
+    pub(super) async fn warn_of_deprecated_imports(&self, plan: &[JudgedStep]) {
+        let mut states = ImportStates::default();
+        for step in plan.iter().filter(|step| self.is_push_command && step.settings.is_own()) {
+            let references = self.references_after(step);
+            let references: Vec<_> = references.iter().map(|one| (&*one.subject, one.version)).collect();
+            match states.deprecated_behind(self.client, &step.target(), &references).await {
+                Ok(imports) => {
+                    for import in imports {
+                        let alone = format!("{} imports {import}", step.subject);
+                        self.warnings.add(&step.subject, alone, "subjects", format!("import {import}"));
+                    }
+                }
+                Err(why) => {
+                    self.options.reporter.warn(&format!("the imports are not checked for deprecations: {why}"));
+                    break;
+                }
+            }
+        }
+        self.warnings.print(self.options.reporter);
+    }
+
+    /// Returns the references to existing versions that the subject's latest version has after the push.
+    fn references_after(&self, step: &Step) -> Vec<SchemaReference<'static>> {
+        if !step.adds_version() {
+            return step.before.as_ref().map(|before| before.references.clone()).unwrap_or_default();
+        }
+        if let Some(referring) = &step.referring {
+            return referring.references.clone();
+        }
+        let mut imports = self.graph.nodes[step.node].imports.clone();
+        imports.retain(|import| self.are_registered(std::slice::from_ref(import)));
+        self.references(&step.subject, &imports)
     }
 
     /// Warns of each subject whose new version embeds a JSON document that its latest version refers to.

@@ -59,8 +59,12 @@ struct StepJson<'a> {
     latest: Option<u32>,
     version: Option<u32>,
     id: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    owner: Option<&'a str>,
     written: bool,
     level_written: bool,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    affected: &'a [String],
     #[serde(flatten, serialize_with = "SchemaReport::serialize_findings")]
     report: &'a SchemaReport,
 }
@@ -75,6 +79,7 @@ impl Serialize for WrittenStep {
             action: step.action,
             level: step.level.map(Level::name),
             policy: step.policy.map(Policy::name),
+            owner: step.owner.as_deref(),
             accepted: if let Some(Forcing::Approved { reason, .. }) = forcing { Some(reason) } else { None },
             restores: step.restores(),
             permitted_break: matches!(forcing, Some(Forcing::NewMajor)).then_some(true),
@@ -88,6 +93,7 @@ impl Serialize for WrittenStep {
             id: step.found.map(|found| found.id),
             written: writes.has_version,
             level_written: writes.has_settings,
+            affected: &step.report.affected,
             report: &step.report,
         };
         json.serialize(serializer)

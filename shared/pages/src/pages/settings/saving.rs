@@ -36,6 +36,10 @@ pub(super) async fn save(page: &Page<'_>, scope: &Subject) -> PageResult {
     let config = ShownSetting::read(page, Setting::Config, scope).await?;
     let change = config_change(page, &config)?;
 
+    let stores = mode.is_some() || matches!(change, Some(ConfigChange::Update(_)));
+    if stores && scope.name().contains('*') && crate::api::none_if_not_found(page.api.summary(scope).await)?.is_none() {
+        return Err(PageError::unfit("No subject has this name, and a * is no pattern here, so nothing is saved."));
+    }
     refuse_on_alias(page, scope, &config, change.as_ref(), mode.is_some())?;
 
     // A read-only mode would refuse the configuration, so the mode comes last.

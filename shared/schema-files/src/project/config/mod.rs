@@ -421,6 +421,8 @@ impl Project {
             ownership: settings::Ownership::Own,
             pulled_level: rule.and_then(|rule| rule.pulled_level).map(|level| level.0),
             pulled_policy: rule.and_then(|rule| rule.pulled_policy).map(|policy| policy.0),
+            pulled_references: rule.map(|rule| rule.pulled_references.clone()).unwrap_or_default(),
+            owner: rule.and_then(|rule| rule.owner.as_ref()).or(defaults.owner.as_ref()).map(|owner| owner.0.clone()),
             level: level.map(|level| level.get_ref().0),
             policy: policy.map(|policy| policy.get_ref().0),
             level_place: self.place_of(level),

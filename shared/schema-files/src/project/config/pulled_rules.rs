@@ -39,6 +39,8 @@ pub(crate) struct PulledRule {
     pub(crate) subjects: Vec<String>,
     pub(crate) ownership: Ownership,
     pub(crate) checks: PulledChecks,
+    /// The Avro types that the pulled version refers to, and that its file has inside.
+    pub(crate) references: Vec<String>,
     /// The metadata and rules of those subjects that have some.
     pub(crate) contracts: BTreeMap<String, ContractTables>,
 }
@@ -66,6 +68,8 @@ struct Rule {
     copy: bool,
     pulled_level: Option<LevelName>,
     pulled_policy: Option<PolicyName>,
+    #[serde(default)]
+    pulled_references: Vec<String>,
     #[serde(default, deserialize_with = "read_metadata")]
     metadata: Option<Map<String, Value>>,
     #[serde(default, deserialize_with = "read_rules")]
@@ -77,7 +81,10 @@ struct Rule {
 impl PulledRule {
     /// Returns whether the rule says more than the file's subjects.
     pub(crate) fn has_settings(&self) -> bool {
-        self.ownership != Ownership::Own || self.checks != PulledChecks::default() || !self.contracts.is_empty()
+        self.ownership != Ownership::Own
+            || self.checks != PulledChecks::default()
+            || !self.contracts.is_empty()
+            || !self.references.is_empty()
     }
 
     /// Returns the metadata and rules of the file's subjects, if all have the same.
@@ -141,6 +148,7 @@ impl PulledRules {
                     subjects,
                     ownership: if rule.copy { Ownership::PulledCopy } else { Ownership::Own },
                     checks,
+                    references: rule.pulled_references,
                     contracts,
                 },
             );
@@ -188,9 +196,10 @@ impl PulledRules {
     }
 
     /// Replaces the level and policy in the rule for the file at `path`, if it has a rule.
-    pub(crate) fn set_checks(&mut self, path: &str, checks: PulledChecks) {
+    pub(crate) fn set_checks(&mut self, path: &str, checks: PulledChecks, references: &[String]) {
         if let Some(rule) = self.subjects.get_mut(&pattern_of(path)) {
             rule.checks = checks;
+            references.clone_into(&mut rule.references);
         }
     }
 
@@ -271,6 +280,9 @@ impl PulledRules {
         }
         if let Some(policy) = rule.checks.policy {
             table = table.with("pulled_policy", policy.name());
+        }
+        if !rule.references.is_empty() {
+            table = table.with("pulled_references", toml_text::list(&rule.references));
         }
         table
     }

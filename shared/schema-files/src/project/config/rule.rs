@@ -1,6 +1,6 @@
 //! One `[[subjects]]` rule of `registrar.toml`.
 
-use super::settings::{LanguageName, LintExemptions, PolicyName};
+use super::settings::{LanguageName, LintExemptions, OwnerName, PolicyName};
 use super::{Glob, LevelName, Names};
 use crate::files::input::Syntax;
 use crate::files::text::SchemaText;
@@ -41,6 +41,9 @@ pub(crate) struct SubjectRule {
     pub(super) copy: bool,
     pub(super) pulled_level: Option<LevelName>,
     pub(super) pulled_policy: Option<PolicyName>,
+    #[serde(default)]
+    pub(super) pulled_references: Vec<String>,
+    pub(super) owner: Option<OwnerName>,
     pub(super) inline: Option<bool>,
     #[serde(rename = "type")]
     pub(super) language: Option<LanguageName>,

@@ -4,7 +4,7 @@ use super::accept::Acceptance;
 use super::contract;
 use super::globs::Glob;
 use super::rule::SubjectRule;
-use super::settings::{LintExemptions, PolicyName};
+use super::settings::{LintExemptions, OwnerName, PolicyName};
 use registrar_explain::exposure::RuleLayer;
 use registrar_model::{ContextName, Level};
 use serde::Deserialize;
@@ -26,6 +26,7 @@ pub(super) struct Section {
     #[serde(default)]
     pub(super) lint: LintExemptions,
     pub(super) normalize: Option<bool>,
+    pub(super) owner: Option<OwnerName>,
     pub(super) inline: Option<bool>,
     pub(super) unwrap_type_lists: Option<bool>,
     #[serde(deserialize_with = "contract::read_metadata")]
@@ -113,6 +114,7 @@ impl Section {
             policy: over.policy.or(self.policy),
             lint: self.lint.and(Some(&over.lint)),
             normalize: over.normalize.or(self.normalize),
+            owner: over.owner.or(self.owner),
             inline: over.inline.or(self.inline),
             unwrap_type_lists: over.unwrap_type_lists.or(self.unwrap_type_lists),
             metadata: merged(self.metadata, over.metadata),

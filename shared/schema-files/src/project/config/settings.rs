@@ -12,7 +12,7 @@ use registrar_explain::assess::Declared;
 use registrar_explain::exposure::{RuleLayer, SubjectUse};
 use registrar_explain::{AcceptEntry, SettingPlace};
 use registrar_formats::advice::{DATA_LOSS_RULE, LintRule};
-use registrar_model::{ContextName, Level, Policy, SchemaType, Subject};
+use registrar_model::{Config, ContextName, Level, Policy, SchemaType, Subject};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,6 +30,10 @@ pub struct Settings {
     pub(crate) pulled_level: Option<Level>,
     /// The policy that `pull` has found in the registry, which is used like `pulled_level`.
     pub(crate) pulled_policy: Option<Policy>,
+    /// The option `owner` that a push gives the schema's subjects.
+    pub(crate) owner: Option<String>,
+    /// The Avro types that the pulled version has referred to, and that its file has inside.
+    pub(crate) pulled_references: Vec<String>,
     pub(crate) ownership: Ownership,
     /// Where the compatibility level is configured, or could be. Advice on changing the level points there.
     pub(crate) level_place: Option<SettingPlace>,
@@ -107,6 +111,21 @@ impl TryFrom<String> for RuleName {
     }
 }
 
+#[derive(Clone, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct OwnerName(pub(crate) String);
+
+impl TryFrom<String> for OwnerName {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        if text.trim().is_empty() || !Config::is_owner(&text) {
+            return Err(format!("an owner has 1 to {} bytes, and no control character", Config::MAX_OWNER_BYTES));
+        }
+        Ok(Self(text))
+    }
+}
+
 impl TryFrom<String> for PolicyName {
     type Error = String;
 
@@ -173,6 +192,7 @@ impl Settings {
     pub(crate) fn make_copy(&mut self) {
         self.ownership = if self.is_pulled { Ownership::PulledCopy } else { Ownership::IncludedCopy };
         (self.level, self.policy, self.metadata, self.rules) = (None, None, None, None);
+        self.owner = None;
         self.contracts.clear();
     }
 

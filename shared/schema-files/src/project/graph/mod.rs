@@ -261,6 +261,28 @@ impl ImportGraph {
         }
     }
 
+    /// Gives the whole Avro file at `place` the `text` that refers to the files `imports`, in place of having their types
+    /// inside. Call [`Self::reorder`] after the last such change.
+    pub(crate) fn refer(&mut self, place: usize, text: &SchemaText, imports: Vec<(String, usize)>) {
+        let own = &self.nodes[place].schema.own;
+        let text = SchemaText {
+            file: own.file.clone(),
+            member: own.member.clone(),
+            ..SchemaText::new(own.label.clone(), text.schema_type, text.text.clone())
+        };
+        self.nodes[place].schema = LinkedSchema::new(text.into(), self.texts_behind(&imports));
+        self.nodes[place].imports = imports;
+        self.nodes[place].forget_normalized();
+    }
+
+    /// Assigns the depths again, after schemas have got further imports.
+    pub(crate) fn reorder(&mut self) {
+        for node in &mut self.nodes {
+            node.depth = None;
+        }
+        self.assign_depths();
+    }
+
     /// Returns the indices of the schemas that another one imports, also if that has their types inlined.
     pub(crate) fn imported_nodes(&self) -> HashSet<usize> {
         let inlined = self.nodes.iter().filter(|node| node.is_inline).flat_map(|node| node.schema.imports.iter());

@@ -51,6 +51,11 @@ pub struct SchemaNode {
 }
 
 impl SchemaNode {
+    /// Drops the cached normalized text, after the schema has been replaced.
+    pub(super) fn forget_normalized(&mut self) {
+        self.normalized.take();
+    }
+
     /// Returns the indices of the schemas that must be registered first: the imports, and the previous version file.
     pub(super) fn prerequisites(&self) -> impl Iterator<Item = usize> {
         self.imports.iter().map(|(_, to)| *to).chain(self.previous)

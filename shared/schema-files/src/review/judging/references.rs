@@ -1,7 +1,7 @@
 //! Lets an Avro file that has a shared type inside, as after `pull`, keep its subject's reference to that type.
 
 use crate::files::input::json::{list, object, quoted, read};
-use crate::files::text::{LinkedSchema, SchemaText};
+use crate::files::text::{Import, LinkedSchema, SchemaText};
 use crate::project::config::settings::Settings;
 use crate::review::history::stored_subject::StoredSubject;
 use registrar_api::SchemaReference;
@@ -40,17 +40,20 @@ impl ReferringText {
         }
     }
 
-    fn with_references_of(latest: &LinkedSchema, file: &LinkedSchema) -> Option<Self> {
-        let shared =
-            latest.imports.iter().flat_map(|import| &import.schema.links.defined).map(String::as_str).collect();
+    /// Returns the text of a whole Avro `file` with only the names of the types that `imports` define. Returns `None` if
+    /// it has none of those types inside, or if one of them differs.
+    pub(crate) fn text_for(file: &LinkedSchema, imports: &[Import]) -> Option<Rc<SchemaText>> {
+        let shared = imports.iter().flat_map(|import| &import.schema.links.defined).map(String::as_str).collect();
         let text = without_definitions(read(&file.own.text).ok()?.root(), "", &shared);
         let text = Rc::new(SchemaText::new(file.own.label.clone(), SchemaType::Avro, text));
 
-        let referring = LinkedSchema::new(Rc::clone(&text), latest.imports.to_vec());
+        let referring = LinkedSchema::new(Rc::clone(&text), imports.to_vec());
         let is_same = referring.parsed().ok()?.formatted("resolved") == file.parsed().ok()?.formatted("resolved");
-        if !is_same || text.links.needed.is_empty() {
-            return None;
-        }
+        (is_same && !text.links.needed.is_empty()).then_some(text)
+    }
+
+    fn with_references_of(latest: &LinkedSchema, file: &LinkedSchema) -> Option<Self> {
+        let text = Self::text_for(file, &latest.imports)?;
 
         // A reference goes with the last field that has used it, unless it supplies a type that still is used.
         let mut references = latest.registered.clone();

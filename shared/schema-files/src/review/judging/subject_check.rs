@@ -125,6 +125,7 @@ impl<'a> SubjectCheck<'a> {
         Pending {
             level: level.or(self.settings.level),
             policy: policy.or(self.settings.policy),
+            owner: self.settings.owner.clone(),
             ..Pending::for_assessment()
         }
     }
@@ -150,10 +151,22 @@ impl<'a> SubjectCheck<'a> {
         if let Some(imports) = self.imports {
             entries = entries.with_imports(imports);
         }
-        let (report, cleared) = open.decide(entries);
+        let (mut report, cleared) = open.decide(entries);
+        report.affected = Box::pin(self.users_of_harmed(&report)).await;
         let cleared = cleared.map(|cleared| assessment.permit(cleared));
         let Assessment { obstacle, newly_encrypted, rules, exposures, .. } = assessment;
         Ok(Outcome { report, cleared, obstacle, newly_encrypted, rules, exposures })
+    }
+
+    /// Returns sentences that name who has recently used the versions which a refused schema would harm.
+    async fn users_of_harmed(&self, report: &SchemaReport) -> Vec<String> {
+        let harmed = report.harmed_versions();
+        if harmed.is_empty() {
+            return Vec::new();
+        }
+        let subject = registrar_model::Subject::parse(&self.state.name());
+        let users = registrar_explain::affected::users_of_harmed(self.client, &subject, &harmed).await;
+        users.unwrap_or_else(|why| vec![format!("It is unknown who uses the harmed versions: {why}")])
     }
 
     /// Judges `new` for a command that only explains, and so neither applies nor offers an approval.

@@ -204,6 +204,13 @@ impl SchemaReport {
         }
     }
 
+    /// Returns the numbers of the registered versions against which the findings refuse the schema.
+    pub fn harmed_versions(&self) -> std::collections::BTreeSet<u32> {
+        let labels =
+            self.findings.iter().filter_map(|finding| finding.against.as_ref()?.label.strip_prefix("subject:"));
+        labels.filter_map(|label| label.rsplit_once('@')?.1.parse().ok()).collect()
+    }
+
     /// Returns whether nobody has edited the schema, and no import has changed anything that matters to it.
     pub fn is_unaffected(&self) -> bool {
         self.is_unedited
