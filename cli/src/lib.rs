@@ -7,6 +7,7 @@
 //! program only after them. This crate is internal to registrar, and its interface may change in any release.
 
 mod arguments;
+mod batch;
 mod client;
 mod commands;
 mod differences;

@@ -59,6 +59,10 @@ REQUESTS = [
         ("audit --where owner:team-payments --from 0 --limit 10000", 500),
         ("pull --where owner:team-payments", 3000),
         ("config --level FULL_TRANSITIVE --dry-run", 2000),
+        ("subjects --group-by owner", 200),
+        ("subjects --where tag:PII", 2500),
+        ("rules add --preset owned --dry-run", 2000),
+        ("config --where owner:team-payments --owner team-money --dry-run", 2000),
     ]),
 ]
 

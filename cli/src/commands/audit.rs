@@ -4,14 +4,17 @@ use crate::client::ClientFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::note;
-use crate::subjects::{ProjectFlags, SubjectArgument, WhereFlag, no_effect};
+use crate::subjects::{ProjectFlags, SubjectArgument, WhereFlag, no_effect, rights};
 use clap::Args;
+use registrar_access::Action;
 use registrar_api::AuditEvent;
 use registrar_browse::{ListPart, read_list};
 use registrar_client::calls::access;
 use registrar_client::{Call, RegistryClient};
 use registrar_http::DAY_MILLIS;
-use registrar_model::{Subject, SubjectGlob};
+use registrar_model::{ChangeKind, Subject, SubjectGlob, SubjectPrefix};
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 use time::{Date, Month};
 
@@ -67,12 +70,29 @@ impl Audit {
 
         let prefix = if given.is_some() { Some(":*:".to_owned()) } else { resolver.prefix(None) };
         let selected = self.terms.by_latest_or_highest(&client, prefix.as_deref()).await?;
+        let scope = SubjectPrefix::parse(prefix.as_deref().unwrap_or(":*:"));
+        let terms = self.terms.parsed()?.filter(|terms| !terms.needs_text());
+        let unjudged_purges = RefCell::new(BTreeSet::new());
+        let passed_over = RefCell::new(BTreeSet::new());
         let is_wanted = |event: &Event| {
             let subject = Subject::parse(&event.subject);
             let fits_pattern = glob.as_ref().is_none_or(|glob| !subject.is_context() && glob.matches(&subject));
-            fits_pattern
-                && selected.contains(&subject)
-                && self.principal.as_deref().is_none_or(|name| event.is_by(name))
+            if !fits_pattern || !self.principal.as_deref().is_none_or(|name| event.is_by(name)) {
+                return false;
+            }
+            if selected.contains(&subject) {
+                return true;
+            }
+
+            // A subject that is deleted permanently, or that has another owner now, is judged by what its event names.
+            let is_in_scope = !subject.is_context() && scope.names(&subject);
+            let verdict =
+                terms.as_ref().zip(event.owner.as_ref()).map(|(terms, owner)| terms.admits(subject.name(), &[owner]));
+            if is_in_scope && verdict.is_none() && event.outcome == ChangeKind::SubjectDeletedPermanently.name() {
+                unjudged_purges.borrow_mut().insert(event.subject.to_string());
+            }
+            passed_over.borrow_mut().insert(subject);
+            is_in_scope && verdict == Some(true)
         };
         let call = access::audit().with_each("subject", subject.as_ref());
         let is_filtered = glob.is_some() || self.terms.is_given() || self.principal.is_some();
@@ -95,10 +115,16 @@ impl Audit {
             ("VERSION", "version"),
             ("ID", "id"),
             ("DETAIL", "detail"),
+            ("OWNER", "owner"),
         ];
         self.flags.server.output.rows(&events, columns)?;
         if has_more {
             note("there may be more events; raise --limit to see them");
+        }
+        selected.note_unjudged(passed_over.into_inner());
+        note_unjudged_purges(unjudged_purges.into_inner());
+        if given.is_none() || glob.is_some() {
+            rights::note_if_limited(&client, Action::ReadAudit).await;
         }
         Ok(())
     }
@@ -132,6 +158,16 @@ impl Audit {
             }
             cursor = next;
         }
+    }
+}
+
+/// Names the permanently deleted subjects whose events `--where` has left out without judging them.
+fn note_unjudged_purges(subjects: BTreeSet<String>) {
+    if !subjects.is_empty() {
+        note(&format!(
+            "--where judges a permanently deleted subject only by the owner in its events, and leaves out: {}",
+            registrar_text::name_some(&Vec::from_iter(subjects))
+        ));
     }
 }
 

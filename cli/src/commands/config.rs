@@ -11,16 +11,19 @@ use registrar_model::{Level, Policy};
 use serde_json::{Map, Value};
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar config orders-value", "registrar config orders-value --level FULL --set normalize=true", "registrar config --level FULL_TRANSITIVE --dry-run"]))]
+#[command(after_help = online(&["registrar config orders-value", "registrar config orders-value --level FULL --set normalize=true", "registrar config --level FULL_TRANSITIVE --dry-run", "registrar config --where owner:growth --owner marketing"]))]
 pub(crate) struct Config {
     /// Set the compatibility level
     #[arg(long, alias = "compatibility", ignore_case = true, value_parser = level_parser(), conflicts_with = "reset")]
     level: Option<Level>,
+    /// Set the owner, which changes no version or id; an empty name removes it
+    #[arg(long, value_name = "NAME", conflicts_with = "reset")]
+    owner: Option<String>,
     /// Set another option, such as normalize=true; a value is text unless it is true, false or an object, and null removes the option; may be repeated
     #[arg(long, value_name = "NAME=VALUE", value_parser = member, conflicts_with = "reset")]
     set: Vec<(String, Value)>,
-    /// Change nothing, but say what --level would do, and which subjects' histories violate it
-    #[arg(long, requires = "level", conflicts_with_all = ["set", "reset"])]
+    /// Change nothing, but say what --level would do, and which subjects' histories violate it; for a selection, print the plan
+    #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
     accept: AcceptFlag,
@@ -30,8 +33,13 @@ pub(crate) struct Config {
 
 impl Config {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        if self.dry_run {
-            let level = self.level.ok_or_else(|| Exit::Usage.because("--dry-run needs --level"))?;
+        let selects_many = self.scope.selects_many()?;
+        if self.dry_run && !selects_many {
+            let Some(level) = self.level.filter(|_| self.set.is_empty() && self.owner.is_none()) else {
+                return Err(
+                    Exit::Usage.because("without a selection, --dry-run needs --level, and takes no other option")
+                );
+            };
             return Box::pin(self.scope.predict_level(level)).await;
         }
         for (name, value) in &self.set {
@@ -40,7 +48,12 @@ impl Config {
         }
 
         let level = self.level.map(|level| ("compatibility".to_owned(), level.name().into()));
-        let members: Map<_, _> = self.set.into_iter().chain(level).collect();
+        let owner = self.owner.map(|owner| ("owner".to_owned(), owner.into()));
+        let members: Map<_, _> = self.set.into_iter().chain(level).chain(owner).collect();
+        if selects_many {
+            let approvals = (!self.dry_run).then(|| self.accept.approvals());
+            return Box::pin(self.scope.configure_many(&members, approvals.as_ref())).await;
+        }
         self.scope
             .change_and_show(
                 Setting::Config,

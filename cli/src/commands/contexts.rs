@@ -4,9 +4,12 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::flags::values::{name, without_nulls};
 use crate::help::online;
+use crate::output::note;
+use crate::subjects::no_effect::command;
 use clap::{Args, Subcommand};
 use registrar_api::Context;
-use registrar_client::{Transport, calls};
+use registrar_client::{RegistryClient, Transport, calls};
+use registrar_model::ContextName;
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -61,9 +64,23 @@ impl Contexts {
                 output.members(&client.extension(call.read_as::<Context<'_>>()).await?)
             }
             Some(ContextsCommand::Delete { name }) => {
-                client.call(calls::delete_context(&name)).await?;
+                if let Err(failure) = client.call(calls::delete_context(&name)).await {
+                    note_remaining_subjects(&client, &name).await;
+                    return Err(failure);
+                }
                 output.show(&json!({"name": name, "deleted": true}), "deleted")
             }
         }
+    }
+}
+
+/// Says how to delete the subjects of a context, if it has any.
+async fn note_remaining_subjects(client: &RegistryClient, name: &str) {
+    let Some(context) = ContextName::parse_lenient(name).filter(|context| !context.is_default()) else { return };
+    let prefix = context.qualified();
+    let list = calls::subjects().with("subjectPrefix", &prefix).flag("deleted", true).with("limit", 1);
+    if client.call(list).await.is_ok_and(|subjects| !subjects.is_empty()) {
+        let delete = command("delete", &[]).flag("--prefix", &prefix).flags(["--permanent"]);
+        note(&format!("to plan the permanent delete of its subjects, run: {delete}"));
     }
 }

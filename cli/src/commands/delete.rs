@@ -1,5 +1,7 @@
 //! `registrar delete`: deletes a subject or some of its versions.
 
+use crate::batch::deletes::{self, Deletion};
+use crate::batch::{BatchFlags, SELECTING_FLAGS};
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::{AcceptFlag, AliasFlag};
@@ -18,15 +20,16 @@ use std::io::{IsTerminal, Write};
 use std::num::NonZeroUsize;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar delete orders-value --version 2", "registrar delete orders-value --permanent --yes"]))]
+#[command(after_help = online(&["registrar delete orders-value --version 2", "registrar delete orders-value --permanent --yes", "registrar delete --subject 'joiner-v1-*'"]))]
 pub(crate) struct Delete {
     /// Name of the subject, or SUBJECT@VERSION
-    subject: SubjectArgument,
+    #[arg(required_unless_present_any = SELECTING_FLAGS, conflicts_with_all = SELECTING_FLAGS)]
+    subject: Option<SubjectArgument>,
     /// A number, or latest [default: all versions]
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = SELECTING_FLAGS)]
     version: Option<VersionName>,
     /// Soft-delete all versions but the newest COUNT, except those that other schemas refer to
-    #[arg(long, value_name = "COUNT", conflicts_with_all = ["version", "permanent"])]
+    #[arg(long, value_name = "COUNT", conflicts_with_all = ["version", "permanent"].into_iter().chain(SELECTING_FLAGS))]
     keep_last: Option<NonZeroUsize>,
     /// Delete permanently after the soft delete; records with these ids may become unreadable
     #[arg(long)]
@@ -34,6 +37,8 @@ pub(crate) struct Delete {
     /// Do not ask before a permanent delete, or with --keep-last
     #[arg(long, short)]
     yes: bool,
+    #[command(flatten)]
+    batch: BatchFlags,
     #[command(flatten)]
     alias: AliasFlag,
     #[command(flatten)]
@@ -49,9 +54,16 @@ impl Delete {
     /// that this affects.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let (subject, version) =
-            self.project.resolver(&client)?.managing().versioned(&self.subject, self.version).await?;
+        let (Some(given), false) = (&self.subject, self.batch.is_given()?) else {
+            let deletion = if self.permanent { Deletion::Permanent } else { Deletion::Soft };
+            let subjects = self.batch.select_with_deleted(&client, &self.project).await?;
+            let plan = Box::pin(deletes::plan(&client, &subjects, deletion)).await?;
+            return plan.run(&self.accept.approvals(), self.server.output).await;
+        };
+
+        let (subject, version) = self.project.resolver(&client)?.managing().versioned(given, self.version).await?;
         let subject = &subject;
+        no_effect::refuse_pattern(&client, subject.as_str()).await?;
         self.check_version_in_name(subject, version)?;
         self.alias.check(&client, subject).await?;
 
@@ -88,11 +100,7 @@ impl Delete {
             hints::name_referrers(&client, &subject.to_string(), version_name, self.permanent).await;
         }
 
-        let response = if self.permanent {
-            subject.or_suggest_deleted(&client, &["--deleted"], delete_result).await?
-        } else {
-            subject.or_suggest(&client, delete_result).await?
-        };
+        let response = subject.or_suggest(&client, delete_result).await?;
         self.print_deleted(subject, response, version.is_none())
     }
 

@@ -251,6 +251,7 @@ async fn explain_draft(
     state: &StoredSubject,
     request: Request<'_>,
 ) -> Result<SchemaReport, Failure> {
-    let affected = hints::affected_by(client, request.subject, &request.linked(client).await?).await;
-    Ok(SchemaReport { affected, ..judge_draft(client, project, state, &request, Approvals::default()).await?.report })
+    let report = judge_draft(client, project, state, &request, Approvals::default()).await?.report;
+    let affected = hints::affected_by(client, request.subject, &request.linked(client).await?, &report).await;
+    Ok(SchemaReport { affected, ..report })
 }

@@ -5,12 +5,13 @@ use crate::failure::Failure;
 use crate::flags::values::pair;
 use crate::help::online;
 use crate::output::{Output, date_time, lines, note, plain, table};
+use crate::review::hints::or_noted;
 use clap::{Args, Subcommand};
-use registrar_access::Grant;
+use registrar_access::{AuthMethod, Grant, Grants, Principal};
 use registrar_api::{ErrorBody, ErrorDetail, Key};
 use registrar_client::{RegistryClient, Transport, Whole, calls};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const FIRST_KEY: &str = "to make the first key, stop the server, repeat this command with `--data FOLDER` or \
                          `--table NAME`, and start the server again, without REGISTRAR_ACCESS=anonymous if that is set";
@@ -29,7 +30,7 @@ enum KeysCommand {
     /// Create a key and print it; it is shown only this once
     #[command(after_help = online(&["registrar keys create --principal ci --role 'developer=orders-*' --expires-in-days 90"]))]
     Create(NewKey),
-    /// List the keys, without their secrets
+    /// List the keys with their roles and stored grants, without their secrets
     #[command(after_help = online(&["registrar keys list"]))]
     List,
     /// Give a key a new secret and print the new key
@@ -81,7 +82,7 @@ impl Keys {
         let output = self.flags.server.output;
         match self.command {
             KeysCommand::Create(key) => key.create(&open_for_new_key(&flags.destination()?).await?, output).await,
-            KeysCommand::List => print_list(&flags.open().await?.call(calls::keys().whole()).await?, output),
+            KeysCommand::List => print_list(&flags.open().await?, output).await,
             KeysCommand::Rotate { id, grace_seconds, expires_in_days } => {
                 let body = json!({"graceSeconds": grace_seconds, "expiresInSeconds": expires_in_days.map(seconds)});
                 let call = calls::rotate_key(checked_id(&id)?, body).whole();
@@ -106,12 +107,24 @@ impl NewKey {
 
         let error = serde_json::from_slice::<ErrorBody>(response.body());
         let is_access_off = error.is_ok_and(|error| error.detail() == Some(ErrorDetail::AccessOff));
-        match client.read(&call, &response) {
+        let created = match client.read(&call, &response) {
             Err(failure) if is_access_off => return Err(failure.kind.because(format!("{failure}; {FIRST_KEY}"))),
-            created => print_key(client, &created?, output)?,
-        }
+            created => created?,
+        };
+        print_key(client, &created, output)?;
 
-        if !has_grants {
+        for role in created.typed.roles.iter().filter(|role| role.contains("=owner:")) {
+            note(&format!(
+                "warning: {role} covers the subjects of that name; a grant cannot select them by their owner"
+            ));
+        }
+        let inherited = StoredGrants::read(client).await.of(&created.typed);
+        if !inherited.is_empty() {
+            note(&format!(
+                "the stored policy also grants this key: {}; `registrar policy get` shows why",
+                inherited.join(", ")
+            ));
+        } else if !has_grants {
             note(
                 "warning: the key has no role, so it can do only what a policy grants it; --role viewer lets a key read",
             );
@@ -174,11 +187,40 @@ fn with_properties(client: &RegistryClient, id: &str, key: &str) -> String {
     lines(all)
 }
 
-fn print_list(Whole { typed, json }: &Whole<Vec<Key<'_>>>, output: Output) -> Result<(), Failure> {
+/// The grants of the stored policy, which give keys further roles by their names and groups.
+#[derive(Default)]
+struct StoredGrants {
+    grants: Grants,
+    has_custom_policies: bool,
+}
+
+impl StoredGrants {
+    /// Reads the stored policy. If that fails, it says so, and returns no grants.
+    async fn read(client: &RegistryClient) -> Self {
+        let read = client.call(calls::access::policy()).await.and_then(|policy| {
+            Ok(Self { grants: Grants::parse(&policy.grants)?, has_custom_policies: !policy.cedar.trim().is_empty() })
+        });
+        or_noted("the grants of the stored policy", read)
+    }
+
+    /// Returns the roles that the policy grants to a key.
+    fn of(&self, key: &Key<'_>) -> Vec<String> {
+        let Some(principal) = Principal::new(AuthMethod::Key, &key.principal) else { return Vec::new() };
+        let roles: BTreeSet<_> =
+            self.grants.of(&principal.in_groups(key.groups.iter())).map(Grant::to_string).collect();
+        roles.into_iter().collect()
+    }
+}
+
+async fn print_list(client: &RegistryClient, output: Output) -> Result<(), Failure> {
+    let Whole { typed, mut json } = client.call(calls::keys().whole()).await?;
+    let stored = StoredGrants::read(client).await;
     let mut rows = vec![
-        ["ID", "PRINCIPAL", "ROLES", "GROUPS", "CREATED", "EXPIRES", "LAST USED", "DESCRIPTION"].map(String::from),
+        ["ID", "PRINCIPAL", "ROLES", "GROUPS", "CREATED", "EXPIRES", "LAST USED", "DESCRIPTION", "GRANTS"]
+            .map(String::from),
     ];
-    for key in typed {
+    for (index, key) in typed.iter().enumerate() {
+        json[index]["grants"] = stored.of(key).into();
         let [created, expires, last_used] = [Some(key.created), key.expires, key.last_used].map(day);
         let cells = [
             json!(key.id),
@@ -189,10 +231,15 @@ fn print_list(Whole { typed, json }: &Whole<Vec<Key<'_>>>, output: Output) -> Re
             expires,
             last_used,
             json!(key.description),
+            json[index]["grants"].clone(),
         ];
         rows.push(cells.each_ref().map(plain));
     }
-    output.print(json, &table(&rows))
+    output.print(&json, &table(&rows))?;
+    if stored.has_custom_policies {
+        note("custom policies may permit or forbid more; `registrar policy get` prints them");
+    }
+    Ok(())
 }
 
 /// Formats a time in milliseconds since 1970 as a day in UTC, such as `2026-01-31`. A time after the year 9999 stays a

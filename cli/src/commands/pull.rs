@@ -76,6 +76,10 @@ impl Pull {
     async fn select(&self, client: &RegistryClient) -> Result<Vec<(String, VersionName)>, Failure> {
         let mut subjects = expand_patterns(client, &self.project.resolver(client)?, &self.subjects).await?;
         let selected = self.terms.by_latest(client, Some(":*:")).await?;
+        selected.note_unjudged(subjects.iter().map(|(name, _)| Subject::parse(name)));
+        if self.subjects.iter().any(|(subject, _)| subject.has_star()) {
+            crate::subjects::rights::note_if_limited(client, registrar_access::Action::ReadSubject).await;
+        }
         subjects.retain(|(name, _)| selected.contains(&Subject::parse(name)));
         if subjects.is_empty() {
             return Err(

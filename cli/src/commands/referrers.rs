@@ -97,7 +97,7 @@ impl Referrers {
         ];
         self.server.output.rows(&rows, columns)?;
         note(&format!(
-            "{status}, among the subjects that you may read; the latest version of {} is {latest}",
+            "{status}, among the direct importers that you may read; the latest version of {} is {latest}",
             summary.subject
         ));
 

@@ -6,7 +6,7 @@ use crate::failure::{Exit, Failure};
 use crate::flags::values::{json_object_file, name, without_nulls};
 use crate::help::online;
 use crate::output::{Output, note};
-use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, patterns};
+use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, patterns, rule_trial};
 use clap::{ArgGroup, Args, Subcommand};
 use registrar_api::ContentRule;
 use registrar_client::RegistryClient;
@@ -41,11 +41,14 @@ enum RulesCommand {
         name: String,
     },
     /// Add a rule; fail if the name is in use
-    #[command(after_help = online(&["registrar rules add --preset documented --level warn --subject '*-value'", "registrar rules add no-secrets --file rule.json"]))]
+    #[command(after_help = online(&["registrar rules add --preset documented --level warn --subject '*-value'", "registrar rules add no-secrets --file rule.json", "registrar rules add --preset owned --dry-run"]))]
     #[command(visible_alias = "create", mut_group("source", |group| group.required(true)))]
     Add {
         /// Name of the rule [default: the name of the preset, or the name in the file]
         name: Option<String>,
+        /// Add nothing, but list the subjects whose latest version breaks the rule
+        #[arg(long)]
+        dry_run: bool,
         #[command(flatten)]
         rule: RuleFlags,
     },
@@ -134,7 +137,11 @@ impl Rules {
                 output.rows(&client.extension(rules::presets()).await?, [name_column, type_column, description_column])
             }
             RulesCommand::Get { name } => output.members(&client.extension(rules::get(&name)).await?),
-            RulesCommand::Add { name, rule } => {
+            RulesCommand::Add { name, dry_run: true, rule } => {
+                let add = rules::add(rule.body(name.as_deref(), json!({}))?).with_each("context", context);
+                rule_trial::print(&client, add, output).await
+            }
+            RulesCommand::Add { name, dry_run: false, rule } => {
                 let body = rule.body(name.as_deref(), json!({}))?;
                 let added = match client.extension(rules::add(body.clone()).with_each("context", context)).await {
                     Err(failure) if failure.exit() == Exit::Finding => {

@@ -4,9 +4,10 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{note, plain, table};
-use crate::subjects::{ProjectFlags, joined_terms};
+use crate::subjects::{ProjectFlags, joined_terms, rights};
 use crate::views::to_json;
 use clap::Args;
+use registrar_access::Action;
 use registrar_api::FoundVersion;
 use registrar_browse::{ListPart, SchemaSearch};
 use registrar_client::RegistryClient;
@@ -54,10 +55,15 @@ impl Search {
         };
 
         if self.server.output.is_for_person() {
-            self.print_subjects(&client, search).await
+            self.print_subjects(&client, search).await?;
         } else {
-            self.print_versions(&client, search).await
+            self.print_versions(&client, search).await?;
         }
+        if terms.to_lowercase().split_whitespace().any(|term| term.trim_start_matches('-').starts_with("tag:")) {
+            note("a tag counts only in the subject that defines it; `subjects --where` also covers imported types");
+        }
+        rights::note_if_limited(&client, Action::ReadSubject).await;
+        Ok(())
     }
 
     /// Prints each matching subject once, with the ranges of its matching versions.
@@ -102,18 +108,25 @@ impl Search {
 }
 
 /// Returns the table of the results, or nothing if there are none. `versions` is the heading of the second column.
-fn with_headings(versions: &str, mut rows: Vec<[String; 5]>) -> String {
+fn with_headings(versions: &str, mut rows: Vec<[String; 6]>) -> String {
     if !rows.is_empty() {
-        rows.insert(0, ["SUBJECT", versions, "ID", "TYPE", "MATCHES"].map(String::from));
+        rows.insert(0, ["SUBJECT", versions, "ID", "TYPE", "MATCHES", "OWNER"].map(String::from));
     }
     table(&rows)
 }
 
-fn row(found: &FoundVersion<'_>, versions: String) -> [String; 5] {
+fn row(found: &FoundVersion<'_>, versions: String) -> [String; 6] {
     let mut paths: Vec<_> = found.matches.iter().map(|one| json!(one.path)).collect();
     let others = found.match_count.saturating_sub(found.matches.len());
     paths.extend((others > 0).then(|| format!(" and {others} more").into()));
-    [json!(found.subject), versions.into(), found.id.into(), json!(found.schema_type), paths.into()]
-        .each_ref()
-        .map(plain)
+    [
+        json!(found.subject),
+        versions.into(),
+        found.id.into(),
+        json!(found.schema_type),
+        paths.into(),
+        json!(found.owners),
+    ]
+    .each_ref()
+    .map(plain)
 }

@@ -1,5 +1,7 @@
 //! `registrar state`: shows or changes whether a version is enabled, deprecated or disabled.
 
+use crate::batch::states::{self, NewState};
+use crate::batch::{BatchFlags, SELECTING_FLAGS};
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::{AcceptFlag, AliasFlag};
@@ -7,8 +9,8 @@ use crate::help::online;
 use crate::output::note;
 use crate::review::hints;
 use crate::review::writing::clear_exposures;
-use crate::subjects::producers;
 use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, VersionName};
+use crate::subjects::{no_effect, producers};
 use clap::Args;
 use registrar_api::VersionState;
 use registrar_client::{RegistryClient, calls};
@@ -17,16 +19,22 @@ use registrar_explain::exposure::LatestChange;
 use registrar_model::Subject;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar state orders-value --version 1 --set deprecated"]))]
+#[command(after_help = online(&["registrar state orders-value --version 1 --set deprecated --note 'Use version 3'", "registrar state --subject 'legacy.*' --set deprecated"]))]
 pub(crate) struct State {
     /// Name of the subject, or SUBJECT@VERSION
-    subject: SubjectArgument,
-    /// A number, or latest; a change needs it
+    #[arg(required_unless_present_any = SELECTING_FLAGS, conflicts_with_all = SELECTING_FLAGS)]
+    subject: Option<SubjectArgument>,
+    /// A number, or latest; the change of one subject needs it [default for a selection: all versions]
     #[arg(long)]
     version: Option<VersionName>,
     /// Give the version this state
     #[arg(long, value_name = "STATE", ignore_case = true, value_parser = ["enabled", "deprecated", "disabled"])]
     set: Option<String>,
+    /// What its users and importers are told, such as its successor and the day of its removal; an empty text removes it
+    #[arg(long, value_name = "TEXT", requires = "set")]
+    note: Option<String>,
+    #[command(flatten)]
+    batch: BatchFlags,
     #[command(flatten)]
     alias: AliasFlag,
     #[command(flatten)]
@@ -42,9 +50,20 @@ impl State {
     /// latest, so it also reports what that does to the subject's producers.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
+        let new_state = self.new_state()?;
+        let (Some(given), false) = (&self.subject, self.batch.is_given()?) else {
+            let new_state = new_state.ok_or_else(|| Exit::Usage.because("a selection needs --set"))?;
+            let subjects = self.batch.select(&client, &self.project).await?;
+            let plan = Box::pin(states::plan(&client, &subjects, self.version, new_state)).await?;
+            return plan.run(&self.accept.approvals(), self.server.output).await;
+        };
+
         let resolver = self.project.resolver(&client)?;
         let resolver = if self.set.is_some() { resolver.managing() } else { resolver };
-        let (subject, version) = resolver.versioned(&self.subject, self.version).await?;
+        let (subject, version) = resolver.versioned(given, self.version).await?;
+        if self.set.is_some() {
+            no_effect::refuse_pattern(&client, subject.as_str()).await?;
+        }
         if self.set.is_some() && version.is_none() {
             return Err(Exit::Usage.because("--set needs --version, or SUBJECT@VERSION"));
         }
@@ -56,10 +75,10 @@ impl State {
         }
 
         let mut state = subject.or_suggest(&client, client.extension(calls::state(&subject, version)).await).await?;
-        if let Some(new_state) = &self.set {
+        if let Some(new_state) = new_state {
             let change = Box::pin(predict(&client, &subject, &state, new_state)).await?;
             clear_exposures(&change.exposures, &self.accept.approvals(), self.server.output)?;
-            let call = calls::set_state(&subject, state.version, &new_state.to_uppercase());
+            let call = new_state.call(&subject, state.version);
             state = client.extension(change.permit(call)).await?;
             producers::report(&change);
         }
@@ -75,17 +94,29 @@ impl State {
         }
         self.server.output.members(&state)
     }
+
+    /// Returns the state and the note that the flags ask for, or `None` without `--set`.
+    fn new_state(&self) -> Result<Option<NewState<'_>>, Failure> {
+        let Some(state) = self.set.as_deref().and_then(registrar_model::VersionState::parse) else { return Ok(None) };
+        if state == registrar_model::VersionState::Enabled && self.note.is_some() {
+            return Err(Exit::Usage.because("only a deprecated or disabled version can have a note"));
+        }
+        Ok(Some(NewState { state, note: self.note.as_deref() }))
+    }
 }
 
-/// Predicts what happens to encryption if the version in the `current` state gets `new_state`.
+/// Predicts what happens to encryption if the version in the `current` state gets the `new` one.
 async fn predict(
     client: &RegistryClient,
     subject: &SubjectName,
     current: &VersionState<'_>,
-    new_state: &str,
+    new: NewState<'_>,
 ) -> Result<LatestChange, Failure> {
+    let new_state = &new.state.name().to_lowercase();
     if current.state.eq_ignore_ascii_case(new_state) {
-        note(&format!("nothing changes, because version {} is {new_state} already", current.version));
+        if new.keeps(current.note.as_deref()) {
+            note(&format!("nothing changes, because version {} is {new_state} already", current.version));
+        }
         return Ok(LatestChange::default());
     }
     LatestChange::by_state(client, &Subject::parse(subject.as_str()), current.version, new_state).await

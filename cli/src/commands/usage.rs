@@ -4,26 +4,32 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
-use crate::output::{date_time, note, plain, table};
-use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName};
+use crate::output::{note, plain, table};
+use crate::subjects::recent::{self, day, now, users};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, rights};
 use clap::Args;
 use futures_util::{StreamExt, TryStreamExt, stream};
-use registrar_api::{SubjectUsage, VersionUsage};
+use registrar_access::{Action, AuthMethod};
+use registrar_api::{SchemaUse, VersionUsage};
 use registrar_client::{RegistryClient, Transport, calls, whole_usage};
 use registrar_http::DAY_MILLIS;
 use serde_json::{Value, json};
-use std::time::{SystemTime, UNIX_EPOCH};
 
+const SHARED_ID: &str =
+    "a fetch by a shared id has named no subject, and may belong to any subject with the same schema";
 const SIDE_BY_SIDE: usize = 8;
-const WARNED_VERSIONS: usize = 5;
 const CAVEAT: &str =
     "clients cache schemas and old records keep their ids, so a version without a fetch may still be in use";
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar usage orders-value"]))]
+#[command(after_help = online(&["registrar usage orders-value", "registrar usage --principal key:checkout"]))]
 pub(crate) struct Usage {
     /// Name of the subject
-    subject: SubjectArgument,
+    #[arg(required_unless_present = "principal")]
+    subject: Option<SubjectArgument>,
+    /// List what this principal has fetched, such as key:checkout; a name without a source is that of an API key
+    #[arg(long, value_name = "NAME", conflicts_with = "subject")]
+    principal: Option<String>,
     #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
@@ -46,7 +52,10 @@ pub(crate) struct Unused {
 impl Usage {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let subject = self.project.resolver(&client)?.subject(&self.subject).await?;
+        let Some(given) = &self.subject else {
+            return self.print_uses(&client, self.principal.as_deref().unwrap_or_default()).await;
+        };
+        let subject = self.project.resolver(&client)?.subject(given).await?;
         let usage = whole_usage(&client, &subject, None).await.map_err(explain_missing_usage)?;
 
         let mut rows = vec![["VERSION", "ID", "STATE", "LAST FETCHED", "BY"].map(String::from)];
@@ -60,8 +69,52 @@ impl Usage {
         if usage.users_hidden == Some(true) {
             note("others than you are named only if you may read the audit of every subject with that schema");
         }
+        if usage.versions.iter().flat_map(|used| used.users.iter().flatten()).any(|user| user.shared) {
+            note(SHARED_ID);
+        }
         Ok(())
     }
+
+    /// Prints the versions that the principal called `name` has fetched.
+    async fn print_uses(&self, client: &RegistryClient, name: &str) -> Result<(), Failure> {
+        let principal = if AuthMethod::of(name).is_some() { name.to_owned() } else { format!("key:{name}") };
+        let mut usage = client.extension(calls::principal_usage(&principal)).await.map_err(explain_missing_usage)?;
+        usage.uses.sort_by_cached_key(|used| used.versions.first().map(|first| (first.subject.clone(), first.version)));
+
+        let headings = ["SUBJECT", "VERSION", "LATEST", "ID", "STATE", "USE", "LAST FETCHED"].map(String::from);
+        let rows: Vec<_> = std::iter::once(headings).chain(usage.uses.iter().filter_map(row_of_use)).collect();
+        self.server.output.show(&json!(usage), &table(&rows))?;
+
+        note(&format!("these are the fetches of {principal}, recorded since {}; {CAVEAT}", plain(&day(usage.since))));
+        if usage.uses.iter().any(|used| used.subject_count > 1) {
+            note(SHARED_ID);
+        }
+        if usage.partial {
+            note("warning: the principal has more fetches than the registry lists");
+        }
+        rights::note_if_limited(client, Action::ReadAudit).await;
+        Ok(())
+    }
+}
+
+/// Returns the row of one fetch. It names a single subject only if no other one can be meant.
+fn row_of_use(used: &SchemaUse) -> Option<[String; 7]> {
+    let first = used.versions.first()?;
+    let kind = if used.subject.is_some() { used.kind.clone() } else { format!("{}, by id", used.kind) };
+    let mut cells = [
+        json!(first.subject),
+        json!(first.version),
+        json!(first.latest_version),
+        json!(first.id),
+        json!(first.state),
+        json!(kind),
+        day(Some(used.last_day)),
+    ];
+    if used.subject_count > 1 {
+        cells[0] = format!("(an id shared by {} subjects, such as {})", used.subject_count, first.subject).into();
+        [cells[1], cells[2], cells[4]] = [Value::Null, Value::Null, Value::Null];
+    }
+    Some(cells.each_ref().map(plain))
 }
 
 impl Unused {
@@ -128,28 +181,10 @@ impl Unused {
 /// Warns if clients have recently fetched versions of `subject` that are about to be deleted. `versions` must be
 /// sorted, and an empty list means all versions. There is no warning if the registry records no usage.
 pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &SubjectName, versions: &[u32]) {
-    let only = if let [version] = versions { Some(*version) } else { None };
-    let usage = match whole_usage(client, subject, only).await {
-        Ok(usage) => usage,
-        Err(failure) if failure.exit() == Exit::Unavailable => {
-            return note(&format!("recent use is unknown: {failure}"));
-        }
-        Err(_) => return,
-    };
-    let mut recent = usage.recently_fetched(now());
-    recent.retain(|used| versions.is_empty() || versions.binary_search(&used.version).is_ok());
-    for used in recent.iter().take(WARNED_VERSIONS) {
-        let names = Some(users(used).join(", ")).filter(|names| !names.is_empty());
-        let by = names.map(|names| format!(" by {names}{}", usage.hidden_users_clause()));
-        let version = used.version;
-        let id = used.id;
-        let day = plain(&day(used.last_day));
-        note(&format!("warning: version {version} (id {id}) was last fetched on {day}{}", by.unwrap_or_default()));
-    }
-    if recent.len() > WARNED_VERSIONS {
-        let more = recent.len() - WARNED_VERSIONS;
-        let days = SubjectUsage::RECENT_DAYS;
-        note(&format!("warning: {more} more versions were fetched in the last {days} days"));
+    match recent::recent_use(client, subject.as_str(), versions).await {
+        Ok(sentences) => sentences.iter().for_each(|sentence| note(&format!("warning: {sentence}"))),
+        Err(failure) if failure.exit() == Exit::Unavailable => note(&format!("recent use is unknown: {failure}")),
+        Err(_) => {}
     }
 }
 
@@ -164,21 +199,6 @@ fn explain_missing_usage(failure: Failure) -> Failure {
         .because("the server records no usage; that needs a registrar with REGISTRAR_USAGE=true (on AWS, Usage)")
 }
 
-fn now() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX)
-}
-
-fn day(millis: Option<u64>) -> Value {
-    json!(millis.and_then(date_time).as_ref().and_then(|time| time.split('T').next()))
-}
-
 fn state(used: &VersionUsage<'_>) -> Value {
     if used.deleted { json!("DELETED") } else { json!(used.state) }
-}
-
-/// Returns who fetched a version on the last day on which it was fetched, each as the principal with the kind of fetch
-/// in parentheses.
-fn users(used: &VersionUsage<'_>) -> Vec<String> {
-    let last = used.users.iter().flatten().filter(|user| Some(user.last_day) == used.last_day);
-    last.map(|user| format!("{} ({})", user.principal, user.kind)).collect()
 }

@@ -1,5 +1,5 @@
 //! `registrar why`: explains the registrations and lookups that were recently refused for a subject, with causes and
-//! fixes.
+//! fixes, or lists those of all subjects.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
@@ -7,24 +7,25 @@ use crate::help::online;
 use crate::output::{Output, date_time, lines, note, write_out};
 use crate::review::report::style_within;
 use crate::review::{hints, unblock};
-use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, SubjectResolver, absent};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, SubjectResolver, absent, rights};
 use crate::terminal::Terminal;
 use clap::Args;
+use registrar_access::Action;
 use registrar_api::{Refusals, RefusedRequest};
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::exposure::encryption_reminder;
 use registrar_explain::missing::{FailedLookup, refused_imports};
-use registrar_model::{SchemaType, Subject};
+use registrar_model::{ContextName, SchemaType, Subject};
 use registrar_schema_files::review::{Review, SchemaReport, Style};
 use serde_json::json;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar why orders-value", "registrar why orders-value --schema 5d41402a"]))]
+#[command(after_help = online(&["registrar why", "registrar why orders-value", "registrar why orders-value --schema 5d41402a"]))]
 pub(crate) struct Why {
-    /// Name of the subject, as the client has sent it
-    subject: SubjectArgument,
+    /// Name of the subject, as the client has sent it [default: list the refusals of all subjects]
+    subject: Option<SubjectArgument>,
     /// Print only the schema of the request with this id
-    #[arg(long, value_name = "ID")]
+    #[arg(long, value_name = "ID", requires = "subject")]
     schema: Option<String>,
     #[command(flatten)]
     project: ProjectFlags,
@@ -39,7 +40,9 @@ impl Why {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let project = self.project.project()?;
-        let candidate_names = SubjectResolver::new(&client, &project).as_clients_send(&self.subject).await?;
+        let resolver = SubjectResolver::new(&client, &project);
+        let Some(given) = &self.subject else { return self.list_all(&client, resolver.chosen()).await };
+        let candidate_names = resolver.as_clients_send(given).await?;
         let (subject, response) = first_with_refusals(&client, candidate_names).await?;
 
         if let Some(id) = &self.schema {
@@ -75,6 +78,39 @@ impl Why {
 
         note_encryption_and_imports(&client, &Subject::parse(&subject)).await;
         note_if_incomplete(&response, !creation_steps.is_empty());
+        Ok(())
+    }
+
+    /// Prints the recent refusals of all subjects, or of those in one `context`, the newest first.
+    async fn list_all(&self, client: &RegistryClient, context: Option<&ContextName>) -> Result<(), Failure> {
+        let mut response = client.extension(calls::all_refusals()).await?;
+        if let Some(context) = context {
+            response
+                .refusals
+                .retain(|refused| Subject::parse(refused.subject.as_deref().unwrap_or_default()).context() == context);
+        }
+
+        let columns = [
+            ("LAST", "ts"),
+            ("PRINCIPAL", "principal"),
+            ("SUBJECT", "subject"),
+            ("REQUEST", "operation"),
+            ("ERROR", "errorCode"),
+            ("COUNT", "count"),
+            ("MESSAGE", "message"),
+        ];
+        self.server.output.rows(&response.refusals, columns)?;
+        if response.partial {
+            note("these are not all refusals; `registrar why SUBJECT` has those of one subject");
+        } else if !response.refusals.is_empty() {
+            note("`registrar why SUBJECT` explains the causes");
+        }
+        if hints::or_noted("your permissions", rights::is_limited(client, Action::RegisterSchema).await) {
+            note(
+                "this covers only the subjects in which you may register, and your own requests for those that you may read",
+            );
+        }
+        note_if_incomplete(&response, false);
         Ok(())
     }
 

@@ -5,7 +5,7 @@ use registrar_explain::judge::{Approvals, Force};
 
 #[derive(Debug, Args)]
 pub(crate) struct AcceptFlag {
-    /// Approve the findings for which a refusal has printed this id, and no others; may be repeated
+    /// Approve the findings or the plan that were printed with this id, and no others; may be repeated
     #[arg(long, value_name = "ID")]
     accept: Vec<Approvals>,
 }

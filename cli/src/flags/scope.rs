@@ -2,6 +2,7 @@
 //! parser of compatibility levels.
 
 use super::in_force;
+use crate::batch::{BatchFlags, SELECTING_FLAGS, settings};
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::output::{alert, lines, note, note_warnings};
@@ -26,10 +27,13 @@ use serde_json::{Map, Value, json};
 #[derive(Debug, Args)]
 pub(crate) struct ScopeFlags {
     /// A subject, or a context such as :.team: [default: the default context; :.__GLOBAL: is all]
+    #[arg(conflicts_with_all = SELECTING_FLAGS)]
     subject: Option<SubjectArgument>,
     /// Remove the setting, so that the inherited one applies
     #[arg(long)]
     reset: bool,
+    #[command(flatten)]
+    batch: BatchFlags,
     #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
@@ -54,6 +58,7 @@ impl ScopeFlags {
         let scope = Subject::parse(subject.as_ref().map_or("", SubjectName::as_str));
 
         if let Some(change) = change {
+            no_effect::refuse_pattern(&client, &scope.to_string()).await?;
             reach::refuse_on_alias(&client, setting, &scope, change).await?;
         }
         if change.is_some_and(view::is_frozen) {
@@ -85,10 +90,54 @@ impl ScopeFlags {
         outcome.note_surprises(&client, earlier_subjects).await
     }
 
+    /// Whether the flags select many subjects, in place of naming one scope.
+    pub(crate) fn selects_many(&self) -> Result<bool, Failure> {
+        self.batch.is_given()
+    }
+
+    /// Runs `config` for the selected subjects. It sets `options`, or with `--reset` removes their configurations. Without
+    /// `approvals`, it is a dry run.
+    pub(crate) async fn configure_many(
+        &self,
+        options: &Map<String, Value>,
+        approvals: Option<&Approvals>,
+    ) -> Result<(), Failure> {
+        let client = self.open_for_many(!options.is_empty()).await?;
+        refuse_unknown(&client, options).await?;
+        let subjects = self.batch.select(&client, &self.project).await?;
+        let plan = settings::plan_config(&client, &subjects, (!self.reset).then_some(options)).await?;
+        match approvals {
+            Some(approvals) => plan.run(approvals, self.server.output).await,
+            None => plan.show(self.server.output),
+        }
+    }
+
+    /// Runs `mode` for the selected subjects. It sets `mode`, or with `--reset` removes their own ones.
+    pub(crate) async fn set_many_modes(
+        &self,
+        mode: Option<&str>,
+        force: bool,
+        approvals: &Approvals,
+    ) -> Result<(), Failure> {
+        let client = self.open_for_many(mode.is_some()).await?;
+        let subjects = self.batch.select(&client, &self.project).await?;
+        settings::plan_mode(&client, &subjects, mode, force).await?.run(approvals, self.server.output).await
+    }
+
+    async fn open_for_many(&self, sets_something: bool) -> Result<RegistryClient, Failure> {
+        if !sets_something && !self.reset {
+            return Err(Exit::Usage.because(
+                "a selection needs a change; `registrar subjects --details` shows the settings of many subjects",
+            ));
+        }
+        Ok(self.server.open().await?.uncounted().with_reference_cache())
+    }
+
     /// Runs `config --dry-run`: prints what setting `level` would do, with the warnings of the real change.
     pub(crate) async fn predict_level(&self, level: Level) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted().with_reference_cache();
         let scope = Subject::parse(self.scope_to_write(&client)?.as_ref().map_or("", SubjectName::as_str));
+        no_effect::refuse_pattern(&client, &scope.to_string()).await?;
         no_effect::refuse_unknown_context(&client, scope.context()).await?;
         let old_level = view::ScopeConfig::read(&client, &scope.to_string()).await?.checks().level.map(Level::name);
         reach::refuse_on_alias(&client, Setting::Config, &scope, &json!({"compatibility": level.name()})).await?;
@@ -159,7 +208,15 @@ impl ScopeFlags {
 
         let mut listed_subjects = None;
         if self.reset {
+            let dropped =
+                if setting == Setting::Config { options_besides_level(client, &scope_name).await } else { Vec::new() };
             client.call(calls::reset(setting, &scope_name)).await?;
+            if !dropped.is_empty() {
+                note(&format!(
+                    "this has also removed {}; to remove only the level, use --set compatibility=null",
+                    dropped.join(", ")
+                ));
+            }
         } else if let Some(change) = change {
             let contracts = EarlierContracts::read(client, scope, change).await;
             write(client, setting, &scope_name, change.clone(), force).await?;
@@ -242,6 +299,15 @@ impl SettingOutcome<'_> {
         let prepares_import = self.change.is_some_and(sets_import_mode);
         !self.is_reset && !prepares_import
     }
+}
+
+/// Returns the names of the options that a scope sets itself besides its level, if it has a level.
+async fn options_besides_level(client: &RegistryClient, scope: &str) -> Vec<String> {
+    let mut own = or_noted("which options are removed", settings::own_options(client, scope).await);
+    if own.remove("compatibilityLevel").is_none() {
+        return Vec::new();
+    }
+    own.into_iter().map(|(name, _)| name).collect()
 }
 
 /// Warns of the subjects whose history violates the level that `scope` has just been given.

@@ -62,7 +62,7 @@ async fn against_subject(
     };
 
     warn_if_rust_fails(&new, review);
-    report.affected = affected_by(&client, subject, &new).await;
+    report.affected = affected_by(&client, subject, &new, &report).await;
     Ok(report)
 }
 

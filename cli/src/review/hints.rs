@@ -44,10 +44,19 @@ pub(crate) fn note_report(report: &SchemaReport) {
     Terminal::Normal.report(&report.lines(Style::of(&Terminal::Normal)));
 }
 
-pub(crate) async fn affected_by(client: &RegistryClient, subject: &str, schema: &LinkedSchema) -> Vec<String> {
+/// Returns sentences on who is affected if `schema`, which has this `report`, becomes a version of `subject`.
+pub(crate) async fn affected_by(
+    client: &RegistryClient,
+    subject: &str,
+    schema: &LinkedSchema,
+    report: &SchemaReport,
+) -> Vec<String> {
     // The report of an invalid schema says so.
     let Ok(schema) = schema.parsed() else { return Vec::new() };
-    or_noted("who is affected", affected::by_change(client, &Subject::parse(subject), &schema).await)
+    or_noted(
+        "who is affected",
+        affected::by_change(client, &Subject::parse(subject), &schema, &report.harmed_versions()).await,
+    )
 }
 
 /// Prints the subjects that refer to a version of `subject`, or with `None` to any of its versions.

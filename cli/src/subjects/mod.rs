@@ -1,6 +1,7 @@
 //! Resolves the subject names that a user types, and warns if a command has probably not had the intended effect.
 
 pub(crate) mod absent;
+pub(crate) mod criteria;
 pub(crate) mod encryption;
 pub(crate) mod freeze;
 pub(crate) mod import_switch;
@@ -11,7 +12,10 @@ pub(crate) mod no_effect;
 pub(crate) mod patterns;
 pub(crate) mod producers;
 pub(crate) mod reach;
+pub(crate) mod recent;
 mod resolver;
+pub(crate) mod rights;
+pub(crate) mod rule_trial;
 mod selection;
 
 pub(crate) use names::{SubjectArgument, SubjectName, VersionName, parse_reference, parse_version};

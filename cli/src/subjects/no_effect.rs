@@ -18,7 +18,7 @@ use registrar_explain::REGISTRY_FLAGS;
 use registrar_model::ContextName;
 use registrar_model::{Subject, SubjectGlob};
 use registrar_schema_files::registered::is_denied_or_missing;
-use registrar_text::{Command, name_some};
+use registrar_text::{Command, name_some, shell_word};
 
 /// How thoroughly to search for the subject that a user may have meant by a mistyped name.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -91,6 +91,19 @@ pub(super) async fn suggestion(client: &RegistryClient, subject: &str, search: S
 pub(crate) fn advice_for_pattern(pattern: &str, flags: &[&str]) -> String {
     let list = command("subjects", &[]).flag("--subject", pattern).flags(flags.iter().copied());
     format!("a * is no pattern here, so repeat the command for each subject that `{list}` prints")
+}
+
+/// Fails if the name that a command is to change has a `*`, and no subject is called that.
+pub(crate) async fn refuse_pattern(client: &RegistryClient, name: &str) -> Result<(), Failure> {
+    if !name.contains('*')
+        || client.call(calls::versions(name).flag("deleted", true)).await.is_ok_and(|all| !all.is_empty())
+    {
+        return Ok(());
+    }
+    Err(Exit::NotFound.because(format!(
+        "nothing is changed: no subject is called {name}, and a * is no pattern here; to select the subjects that match, write --subject {}",
+        shell_word(name)
+    )))
 }
 
 async fn find_similar(client: &RegistryClient, subject: &str, search: Search) -> Option<String> {

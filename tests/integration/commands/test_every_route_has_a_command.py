@@ -61,7 +61,7 @@ SESSION = [
     ("exporters create copy --to DESTINATION --subject none --copy-keys false", "created"), ("exporters list", "copy"), ("exporters get copy", "AUTO"),
     ("exporters pause copy", "paused"), ("exporters update copy --to-context eu", "changed"), ("exporters reset copy", "reset"),
     ("exporters config copy --to DESTINATION", "changed"), ("exporters resume copy", "resumed"), ("exporters delete copy", "deleted"),
-    ("usage orders", "LAST FETCHED"),
+    ("usage orders", "LAST FETCHED"), ("usage --principal admin", "LAST FETCHED"),
     ("why nothing", "no refusal"),
     ("keys list", "admin"), ("keys create --principal ci", "rk_"), ("keys rotate KEY", "rk_"),
     ("export --bundle all.jsonl --complete", ""), ("import --from-bundle all.jsonl --complete", "differences: 0"),

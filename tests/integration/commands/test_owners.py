@@ -1,0 +1,148 @@
+"""Owners, notes and usage reach the projects, copies and keys that may see them, and no others."""
+import json
+
+import pytest
+from confluent_kafka.schema_registry import SchemaRegistryClient
+
+from support.registry import Registry, reference, until
+from support.schema_trees import record, said, write
+
+STREET = {"name": "street", "type": "string", "confluent:tags": ["PII"]}
+ENTRY = '[[subjects]]\nfiles = "order.avsc"\nsubject = "orders"\n'
+
+
+@pytest.fixture
+def keyed(serve, registrar, tmp_path):
+    """A registry with usage. `keyed(NAME, ROLE…)` makes a key, and returns a runner of commands with its `registry`."""
+    admin = registrar("keys", "create", "--data", tmp_path / "data", "--principal", "root", "--role", "administrator").stdout.strip()
+    url = serve("--data", tmp_path / "data", env={"REGISTRAR_USAGE": "true"}).url
+
+    def make(name, *roles):
+        key = Registry(url, {"Authorization": f"Bearer {admin}"}).do("POST", "/x/keys", {"principal": name, "roles": roles})["key"]
+
+        def run(*words):
+            return registrar(*words, env={"SCHEMA_REGISTRY_URL": url, "REGISTRAR_API_KEY": key})
+
+        run.registry = Registry(url, {"Authorization": f"Bearer {key}"})
+        return run
+
+    return make
+
+
+def test_a_project_sets_its_owner_without_a_new_version(online, tmp_path):
+    registry = Registry(online.url)
+    said(online("rules", "add", "--preset", "owned"))
+    write(tmp_path, {"order.avsc": record("Order", id="int"), "registrar.toml": 'owner = "shop"\n' + ENTRY})
+    assert "set the owner shop" in said(online("push", "--dry-run"))
+    said(online("push"))
+
+    write(tmp_path, {"registrar.toml": 'owner = "shop"\n' + ENTRY + 'owner = "store"\n'})
+    said(online("push"))
+    assert "changes: 0" in said(online("push"))
+    summary = registry.get("/subjects/orders")
+    assert (summary["owners"], summary["versions"]) == (["store"], [1])
+    assert "store" in registry.page("/ui/subject?subject=orders")
+
+
+def test_confluents_client_reads_and_keeps_an_owner_and_a_note(online):
+    registry, client = Registry(online.url), SchemaRegistryClient({"url": online.url})
+    registry.register("orders", record("Order"))
+    said(online("config", "orders", "--owner", "shop", "--level", "FULL"))
+    said(online("state", "orders@1", "--set", "deprecated", "--note", "Use carts"))
+    assert client.get_latest_version("orders").version == 1
+
+    config = client.get_config("orders")
+    assert config.compatibility_level.value == "FULL"
+    client.set_config("orders", config)
+    assert registry.get("/config/orders")["owner"] == "shop"
+
+
+@pytest.mark.parametrize("form", ["bundle", "folder"])
+def test_a_copy_has_owners_and_notes(online, serve, registrar, form):
+    source, copy = Registry(online.url), Registry(serve().url)
+    source.register("orders", record("Order"))
+    source.do("PUT", "/config/orders", {"owner": "shop"})
+    source.do("POST", "/subjects/orders/versions/1/deprecate", {"note": "Use carts"})
+    said(online("export", f"--{form}", "all"))
+    said(registrar("import", f"--from-{form}", "all", "--url", copy.url))
+    assert (copy.get("/config/orders")["owner"], copy.get("/subjects/orders/versions/1/state")["note"]) == ("shop", "Use carts")
+
+
+def test_an_exporter_follows_a_changed_note(serve):
+    source, copy = Registry(serve().url), Registry(serve().url)
+    source.register("orders", record("Order"))
+    source.export(copy.url)
+    for note in "Use carts", "Use baskets", None:
+        source.do("POST", "/subjects/orders/versions/1/deprecate", {"note": note})
+        source.settle()
+        assert copy.get("/subjects/orders/versions/1/state").get("note") == note
+
+
+def test_a_selection_covers_indirect_imports_and_says_what_it_cannot_judge(keyed):
+    admin, team = keyed("admin", "administrator"), keyed("team", "viewer=team-*")
+    admin.registry.register("address", {"type": "record", "name": "Address", "fields": [STREET]})
+    admin.registry.register("team-person", record("Person", home="Address"), references=[reference("Address", "address")])
+    admin.registry.register("team-visit", record("Visit", by="Person"), references=[reference("Person", "team-person")])
+    admin.registry.register("team-room", record("Room", floor="int"))
+    assert admin("subjects", "--where", "field:street tag:PII").stdout.split() == ["address", "team-person", "team-visit"]
+
+    for terms, expected in ("-tag:PII", ["team-room"]), ("tag:PII", []), ("tag:OTHER", []):
+        done = team("subjects", "--where", terms)
+        assert done.stdout.split() == expected and "cannot judge 2 subjects" in done.stderr and "address" not in done.stderr
+
+
+def test_usage_names_a_subject_only_if_the_request_did(keyed):
+    admin, producer, consumer = keyed("admin", "administrator"), keyed("producer", "developer=meters"), keyed("consumer", "viewer")
+    admin.registry.register("tariffs", record("Id"))
+    producer.registry.register("meters", record("Id"))
+    consumer.registry.get(f"/schemas/ids/{admin.registry.get('/subjects/tariffs')['latestId']}")
+    until(lambda: "key:consumer" in admin("usage", "meters").stdout)
+
+    assert "key:producer (write)" in admin("usage", "meters").stdout
+    tariffs = admin("usage", "tariffs").stdout
+    assert "key:producer" not in tariffs and "key:consumer (read, by a shared id)" in tariffs
+    assert "an id shared by 2 subjects" in admin("usage", "--principal", "consumer").stdout
+
+    team = keyed("team", "operator=meters")
+    assert [use["subject"] for use in json.loads(team("usage", "--principal", "producer", "--json").stdout)["uses"]] == ["meters"]
+    assert json.loads(team("usage", "--principal", "consumer", "--json").stdout)["uses"] == []
+    said(consumer("usage", "--principal", "producer"), 5)
+    assert "meters" in said(producer("usage", "--principal", "producer"))
+
+
+@pytest.mark.parametrize("level", ["BACKWARD", "FORWARD"])
+@pytest.mark.parametrize("command", [["register", "orders", "order.avsc"], ["check", "order.avsc", "--subject", "orders"], ["push", "--dry-run"]], ids=lambda words: words[0])
+def test_a_refusal_names_the_users_of_the_harmed_version(keyed, tmp_path, command, level):
+    admin, developer, application = keyed("admin", "administrator"), keyed("developer", "developer"), keyed("checkout", "viewer")
+    admin.registry.do("PUT", "/config", {"compatibility": level})
+    admin.registry.register("orders", record("Order", id="int"))
+    application.registry.get("/subjects/orders/versions/1")
+    until(lambda: "key:checkout" in admin("usage", "orders").stdout)
+
+    write(tmp_path, {"order.avsc": record("Order", id="boolean" if level == "BACKWARD" else "long"), "registrar.toml": ENTRY})
+    assert said(admin(*command), 3).count("key:checkout (write)") == 1
+    assert "key:checkout" not in said(developer(*command), 3)
+
+
+def test_a_promotion_creates_the_imported_types(online, serve, registrar, tmp_path):
+    source, target = Registry(online.url), Registry(serve().url)
+    source.register("Currency", record("Currency", code="string"))
+    source.register("Money", record("Money", unit="Currency"), references=[reference("Currency", "Currency")])
+    source.register("orders", record("Order", total="Money"), references=[reference("Money", "Money")])
+    said(online("pull", "ord*"))
+    assert "changes: 0" in said(online("push"))
+
+    said(registrar("push", "--url", target.url))
+    assert "changes: 0" in said(registrar("push", "--url", target.url))
+    for subject in "orders", "Money", "Currency":
+        copies = [one.get(f"/subjects/{subject}/versions/1") for one in (source, target)]
+        assert len({(copy["schema"], json.dumps(copy.get("references"))) for copy in copies}) == 1
+
+
+def test_a_promotion_that_cannot_keep_a_reference_says_so(online, serve, registrar, tmp_path):
+    source = Registry(online.url)
+    source.register("Money", record("Money", unit="string"))
+    source.register("orders", record("Order", total="Money"), references=[reference("Money", "Money")])
+    said(online("pull", "ord*"))
+    write(tmp_path, {"Money.avsc": record("Money", unit="bytes")})
+    assert "without its reference to Money" in said(registrar("push", "--dry-run", "--url", serve().url))
