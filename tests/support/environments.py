@@ -3,8 +3,10 @@ import contextlib
 import json
 import os
 import random
+import shutil
 import subprocess
 from dataclasses import dataclass, replace
+from pathlib import Path
 
 from serve.process import Serve, binary, clean_env
 from support.made_up import MADE_UP_AWS
@@ -111,22 +113,38 @@ class Asker:
         return [one for one in self.subjects if not one.is_deleted and context in (None, one.context)]
 
 
-@contextlib.contextmanager
-def company(data, env=None):
-    """Serves the company from the new folder `data`, and yields its two askers."""
-    key = run("keys", "create", "--data", data, "--principal", "admin", "--role", "administrator").stdout.strip()
-    with Serve("--listen", "127.0.0.1:0", "--data", str(data), env=MADE_UP_AWS | (env or {})) as server:
-        registry = Registry(server.url, {"Authorization": f"Bearer {key}"})
-        chance = random.Random(SEED)
-        subjects = [subject for number in range(TOPICS) for subject in draw_topic(chance, number)]
-        team_key = registry.do("POST", "/x/keys", {"principal": "orders", "roles": ["operator=:*:orders*", "viewer=:*:common.*"]})["key"]
-        team = Registry(server.url, {"Authorization": f"Bearer {team_key}"})
+@dataclass
+class Company:
+    data: Path
+    admin_key: str
+    team_key: str
+    subjects: list
 
-        register_money(registry)
+    def copied(self, data):
+        shutil.copytree(self.data, data)
+        return replace(self, data=data)
+
+    @contextlib.contextmanager
+    def served(self, env=None):
+        """Serves the company, and yields its two askers."""
+        with Serve("--listen", "127.0.0.1:0", "--data", str(self.data), env=MADE_UP_AWS | (env or {})) as server:
+            own = [subject for subject in self.subjects if subject.name.startswith("orders")]
+            yield {"administrator": Asker(server.url, self.admin_key, self.subjects), "team": Asker(server.url, self.team_key, own)}
+
+
+def make_company(data):
+    """Fills the new folder `data` with the company."""
+    def make_key(principal, *roles):
+        return run("keys", "create", "--data", data, "--principal", principal, *(f"--role={role}" for role in roles)).stdout.strip()
+
+    chance = random.Random(SEED)
+    subjects = [subject for number in range(TOPICS) for subject in draw_topic(chance, number)]
+    company = Company(data, make_key("admin", "administrator"), make_key("orders", "operator=:*:orders*", "viewer=:*:common.*"), subjects)
+    with company.served() as askers:
+        register_money(askers["administrator"].registry)
         for subject in subjects:
-            register(team if is_written_by_team(subject) else registry, subject)
-        own = [subject for subject in subjects if subject.name.startswith("orders")]
-        yield {"administrator": Asker(server.url, key, subjects), "team": Asker(server.url, team_key, own)}
+            register(askers["team" if is_written_by_team(subject) else "administrator"].registry, subject)
+    return company
 
 
 def is_written_by_team(subject):

@@ -1,13 +1,13 @@
 """A platform team's changes of many subjects, and its questions about applications, agree with the plain model of a company.
 
-Each task takes at most three commands. An administrator does them in one copy of the company, and a team's key in another.
+Each task takes at most three commands. An administrator and a team's key each do it in a new copy of the company.
 """
 import json
 from collections import Counter
 
 import pytest
 
-from support.environments import MONEY, PROD, STAGING, company, names
+from support.environments import MONEY, PROD, STAGING, make_company, names
 from support.registry import Registry, quoted, record, until
 
 LIMITED = "this covers only the subjects that you may read"
@@ -18,9 +18,14 @@ def who(request):
     return request.param
 
 
+@pytest.fixture(scope="module")
+def company(tmp_path_factory):
+    return make_company(tmp_path_factory.mktemp("company") / "data")
+
+
 @pytest.fixture
-def askers(tmp_path):
-    with company(tmp_path / "data", {"REGISTRAR_USAGE": "true"}) as both:
+def askers(company, tmp_path):
+    with company.copied(tmp_path / "data").served({"REGISTRAR_USAGE": "true"}) as both:
         yield both
 
 
@@ -112,7 +117,7 @@ def test_a_deprecation_reaches_its_importers(asker, admin, tmp_path):
     behind = [one for one in asker.live(PROD) if one.name.startswith("orders") and one.money == "cents"]
     assert sorted(one.qualified for one in asker.live(PROD) if one.qualified in warning) == names(behind)
 
-    page = asker.registry.page(f"/ui/subject?subject={quoted(behind[0].qualified)}")
+    page = asker.registry.page(f"subject?subject={quoted(behind[0].qualified)}")
     assert "which is deprecated" in page and "use version 2 before 2027-04-01" in page
 
 

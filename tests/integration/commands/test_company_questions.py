@@ -9,13 +9,13 @@ from collections import Counter
 
 import pytest
 
-from support.environments import MONEY, PROD, STAGING, company, is_written_by_team, names
+from support.environments import MONEY, PROD, STAGING, is_written_by_team, make_company, names
 from support.registry import Registry, quoted
 
 
 @pytest.fixture(scope="module")
 def askers(tmp_path_factory):
-    with company(tmp_path_factory.mktemp("company") / "data") as both:
+    with make_company(tmp_path_factory.mktemp("company") / "data").served() as both:
         yield both
 
 
