@@ -27,7 +27,6 @@ def orders(online, tmp_path):
     ("validate orders 1.avsc", "did you mean orders-value?"),
     ("audit --subject orders", "did you mean orders-value?"),
     ("config orders --level full", "did you mean orders-value?"),
-    ("config orders-* --level full", "no pattern"),
     ("rules add --preset evolution-lint --subject orders", "would match orders-value"),
 ])
 def test_a_command_without_an_effect_says_so_in_its_last_line(orders, line, words):
@@ -42,6 +41,7 @@ def test_a_check_against_a_topic_s_name_fails(orders, line):
 
 def test_a_freeze_of_a_pattern_fails(orders):
     assert "no pattern" in said(orders("mode orders-* --set READONLY"), 4)
+    assert "no pattern" in said(orders("config orders-* --level full"), 4)
 
 
 def test_correct_commands_stay_quiet(orders):

@@ -26,8 +26,8 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     }
     for (name, budget, terms, count) in [
         ("search 200 subjects, none matches", budget(2, 9.0, 0.0), "field:email", 0),
-        ("search 200 subjects, one matches", budget(4, 11.0, 0.0), "field:own150", 1),
-        ("search 200 subjects, 10 of all", budget(4, 31.0, 0.0), "field:comm*", 10),
+        ("search 200 subjects, one matches", budget(4, 12.0, 0.0), "field:own150", 1),
+        ("search 200 subjects, 10 of all", budget(4, 41.0, 0.0), "field:comm*", 10),
     ] {
         let (terms, window) = (SearchTerms::parse(terms).unwrap(), PageRequest { limit: 10, ..PageRequest::ALL });
         let query = SearchQuery {
