@@ -2,6 +2,8 @@
 
 use std::collections::{HashMap, HashSet};
 
+use crate::fast_map::FastMap;
+
 /// One option with its value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Opt {
@@ -99,12 +101,12 @@ impl OptionValue {
 #[derive(Debug)]
 pub(super) struct Entries<T> {
     entries: Vec<(String, T)>,
-    index: HashMap<String, usize>,
+    index: FastMap<String, usize>,
 }
 
 impl<T> Default for Entries<T> {
     fn default() -> Self {
-        Self { entries: Vec::new(), index: HashMap::new() }
+        Self { entries: Vec::new(), index: FastMap::default() }
     }
 }
 

@@ -31,7 +31,7 @@ impl FilePool {
         if let Some(known) = files.get(text) {
             return known.clone();
         }
-        files.entry(text.to_owned()).or_insert(read(text).map(SharedFile::new).map(ProtobufFile)).clone()
+        files.entry(text.to_owned()).or_insert(read(text).map(ProtobufFile)).clone()
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, Pooled> {

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::comparing::memoized::MemoizedComparison;
 use super::pool::FilePool;
-use super::shared_file::{Import, ProtobufFile, SharedFile, read, shared_positions};
+use super::shared_file::{FileSource, Import, ProtobufFile, SharedFile, read, shared_positions};
 use super::stand_alone;
 use base64::Engine as _;
 use registrar_model::Reference;
@@ -23,8 +23,9 @@ use super::parsing::names::Origin;
 use super::parsing::{editions, size};
 use super::printing::option_dots::NearbyNames;
 use super::printing::{normalize, respelling, text, without_extensions};
-use super::{built_in, tags, type_name};
+use super::{built_in, memory, plainly_valid, tags, type_name};
 use crate::budget::{Budget, Exceeded};
+use crate::name_tree::NameTree;
 use crate::outline::Outline;
 use crate::{Difference, NamedText, SchemaError, TagEdit, TaggedEntity};
 
@@ -65,9 +66,19 @@ fn import(name: &str, file: Result<Arc<SharedFile>, SchemaError>) -> Result<Impo
 impl ProtobufSchema {
     /// Parses a `.proto` text, or the base64 of a descriptor, with its `references`, whose names are import paths.
     pub(crate) fn parse(text: &str, references: &[NamedText]) -> Result<Self, SchemaError> {
-        let file = read(text)?;
-        let references = references.iter().map(|one| import(&one.name, read(&one.text).map(SharedFile::new)));
-        Self::of_file(SharedFile::new(file), references.collect::<Result<_, _>>()?, None)
+        Self::with_imports(ProtobufFile::parse(text)?, references, ProtobufFile::parse)
+    }
+
+    /// Builds a schema from a parsed `file` and its `references`. `read_import` parses the text of a reference, or takes
+    /// the result from a cache.
+    #[doc(hidden)]
+    pub fn with_imports(
+        file: ProtobufFile,
+        references: &[NamedText],
+        read_import: impl Fn(&str) -> Result<ProtobufFile, SchemaError>,
+    ) -> Result<Self, SchemaError> {
+        let references = references.iter().map(|one| import(&one.name, read_import(&one.text).map(|file| file.0)));
+        Self::of_file(file.0, references.collect::<Result<_, _>>()?, None)
     }
 
     /// Builds a schema from a `file` and its `imports`, which the cache `pool` has parsed. Each import comes with its
@@ -86,7 +97,7 @@ impl ProtobufSchema {
     pub fn with_text(&self, text: &str) -> Result<Self, SchemaError> {
         let file = match &self.inner.pool {
             Some(pool) => pool.read(text)?.0,
-            None => SharedFile::new(read(text)?),
+            None => read(text)?,
         };
         Self::of_file(file, Arc::clone(&self.inner.references), self.inner.pool.clone())
     }
@@ -99,18 +110,30 @@ impl ProtobufSchema {
         text: &str,
         references: &[NamedText],
     ) -> Result<Self, SchemaError> {
-        let file = read(text)?;
+        self.other_version(own, ProtobufFile::parse(text)?, references, ProtobufFile::parse)
+    }
+
+    /// Builds another version of this schema, as [`Self::with_imports`] does. A reference that is also among `own`, the
+    /// references of this schema, is not read again.
+    #[doc(hidden)]
+    pub fn other_version(
+        &self,
+        own: &[NamedText],
+        ProtobufFile(file): ProtobufFile,
+        references: &[NamedText],
+        read_import: impl Fn(&str) -> Result<ProtobufFile, SchemaError>,
+    ) -> Result<Self, SchemaError> {
         if std::ptr::eq(own, references) {
-            return Self::of_file(SharedFile::new(file), Arc::clone(&self.inner.references), None);
+            return Self::of_file(file, Arc::clone(&self.inner.references), None);
         }
 
         let imports = references.iter().zip(shared_positions(own, references)).map(|(one, shared)| {
             match shared.and_then(|position| self.inner.references.get(position)) {
                 Some(import) => Ok(import.clone()),
-                None => import(&one.name, read(&one.text).map(SharedFile::new)),
+                None => import(&one.name, read_import(&one.text).map(|file| file.0)),
             }
         });
-        Self::of_file(SharedFile::new(file), imports.collect::<Result<_, _>>()?, None)
+        Self::of_file(file, imports.collect::<Result<_, _>>()?, None)
     }
 
     /// Whether this schema shares every import of `other`. Equal texts that were parsed separately do not count.
@@ -122,6 +145,13 @@ impl ProtobufSchema {
     /// Returns the total length in bytes of the full names in the schema's imports, as a measure of their size.
     pub fn imported_bytes(&self) -> usize {
         self.inner.references.iter().map(|import| import.file.name_bytes()).sum()
+    }
+
+    /// Estimates the bytes of memory that the schema takes with its text and its parsed imports. An import counts in
+    /// full, even if other schemas share it.
+    pub fn memory(&self) -> usize {
+        let imports: usize = self.inner.references.iter().map(|import| memory::of_file(&import.file)).sum();
+        self.inner.text.capacity() + memory::of_file(&self.inner.file) + imports
     }
 
     /// Returns a schema with only this file's messages and enums, and a scalar in place of each imported type. Any
@@ -139,6 +169,21 @@ impl ProtobufSchema {
             let constants = &linker.type_of(name)?.definition.as_enum()?.constants;
             Some(constants.iter().map(|one| (one.name.clone(), one.number)).collect())
         }
+    }
+
+    /// Returns the schema's parsed file, without its imports.
+    #[doc(hidden)]
+    pub fn own_file(&self) -> ProtobufFile {
+        ProtobufFile(Arc::clone(&self.inner.file))
+    }
+
+    /// Whether the schema was parsed from a `.proto` text, and its own text is the print of that.
+    pub(crate) fn is_printed_text(&self) -> bool {
+        self.inner.is_printed_file && self.inner.file.source == FileSource::Text
+    }
+
+    pub(crate) fn name_tree(&self) -> NameTree {
+        super::name_tree::of_file(&self.inner.file)
     }
 
     pub(super) fn file(&self) -> &Arc<SharedFile> {
@@ -323,7 +368,7 @@ impl ProtobufSchema {
     fn reread(&self, file: &File) -> Result<Self, SchemaError> {
         let text = text::print(file)?;
         let file = read(&text)?;
-        let inner = Arc::new(Inner::new(SharedFile::new(file), text, Arc::clone(&self.inner.references)));
+        let inner = Arc::new(Inner::new(file, text, Arc::clone(&self.inner.references)));
         Ok(Self { inner, targets: Arc::clone(&self.targets) })
     }
 
@@ -392,8 +437,10 @@ impl ProtobufSchema {
     /// # Errors
     /// The first problem.
     pub fn validate(&self, strict: bool) -> Result<(), SchemaError> {
-        self.normalized()?;
-        self.check_text()?;
+        if !self.is_plainly_valid() {
+            self.normalized()?;
+            self.check_text()?;
+        }
         if !strict {
             return Ok(());
         }
@@ -401,10 +448,15 @@ impl ProtobufSchema {
         check::check(&self.descriptors()).map_err(invalid)
     }
 
+    /// Whether the schema is sure to pass validation without `strict`, so that it need not be printed and read back.
+    pub(super) fn is_plainly_valid(&self) -> bool {
+        self.inner.is_printed_file && plainly_valid::holds(&self.inner.file, self.text().len(), &self.linker())
+    }
+
     /// Checks that the stored text is read back as the same schema. Names in a descriptor can be any text, and some
     /// defaults are printed without quotation marks, so the text could mean something else.
     fn check_text(&self) -> Result<(), SchemaError> {
-        let reads_back = |text: &str| Ok::<_, SchemaError>(text::print(&read(text)?)? == text);
+        let reads_back = |text: &str| Ok::<_, SchemaError>(text::print(read(text)?.as_ref())? == text);
         // A normalized text has line ends of dropped statements, which the file that is read from it lacks.
         let is_sound = if self.inner.is_printed_file {
             reads_back(self.text())?

@@ -15,16 +15,33 @@ use std::sync::{Arc, OnceLock};
 #[derive(Clone, Debug)]
 pub struct ProtobufFile(pub(super) Arc<SharedFile>);
 
+/// Where the syntax tree of a file comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FileSource {
+    /// The parser has read it from a `.proto` text, so its names and tokens are words.
+    Text,
+    /// It was decoded from a descriptor, in which a name can be any text.
+    Descriptor,
+    /// It is a changed copy of another file.
+    Derived,
+}
+
 #[derive(Debug)]
 pub(super) struct SharedFile {
     file: File,
+    pub(super) source: FileSource,
     name_bytes: OnceLock<usize>,
     has_scalar_namesake: OnceLock<bool>,
 }
 
 impl SharedFile {
+    /// Wraps a file that was derived from another one.
     pub(super) fn new(file: File) -> Arc<Self> {
-        Arc::new(Self { file, name_bytes: OnceLock::new(), has_scalar_namesake: OnceLock::new() })
+        Self::from_source(file, FileSource::Derived)
+    }
+
+    fn from_source(file: File, source: FileSource) -> Arc<Self> {
+        Arc::new(Self { file, source, name_bytes: OnceLock::new(), has_scalar_namesake: OnceLock::new() })
     }
 
     pub(super) fn name_bytes(&self) -> usize {
@@ -60,6 +77,18 @@ impl Deref for SharedFile {
 }
 
 impl ProtobufFile {
+    /// Parses a `.proto` text, or the base64 of a descriptor.
+    #[doc(hidden)]
+    pub fn parse(text: &str) -> Result<Self, SchemaError> {
+        read(text).map(Self)
+    }
+
+    /// Returns the bytes of memory that the parsed file takes.
+    #[doc(hidden)]
+    pub fn memory(&self) -> usize {
+        size_of::<SharedFile>() + super::memory::of_file(&self.0)
+    }
+
     /// Returns the paths of the file's imports that must be supplied as references. Built-in files are left out.
     pub fn links(&self) -> Links {
         outline::links_of(&self.0)
@@ -74,13 +103,14 @@ pub(super) struct Import {
 }
 
 /// Reads a file from its text or, if that fails, from the base64 of its descriptor.
-pub(super) fn read(text: &str) -> Result<File, SchemaError> {
+pub(super) fn read(text: &str) -> Result<Arc<SharedFile>, SchemaError> {
     let error = match parse::read(text) {
-        Ok(file) => return Ok(file),
+        Ok(file) => return Ok(SharedFile::from_source(file, FileSource::Text)),
         Err(error) => error,
     };
     // The error of the text is the better message.
-    from_descriptor::read(text).map_err(|_| error.prefixed("Could not parse Protobuf - "))
+    let file = from_descriptor::read(text).map_err(|_| error.prefixed("Could not parse Protobuf - "))?;
+    Ok(SharedFile::from_source(file, FileSource::Descriptor))
 }
 
 /// Returns for each of `references` the position in `own` of the import with the same name and text, if there is one.

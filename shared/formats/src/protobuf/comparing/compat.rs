@@ -332,6 +332,14 @@ impl<'c, 'a> Comparison<'c, 'a> {
         self.depth -= 1;
     }
 
+    /// Whether two versions of a field are the same scalar field. Most are, and then need no path for differences.
+    fn is_unchanged_scalar(&self, old: &Field, new: &Field) -> bool {
+        (&old.type_name, &old.name, old.label, old.is_delimited)
+            == (&new.type_name, &new.name, new.label, new.is_delimited)
+            && self.old.means_scalar(&old.type_name)
+            && self.new.means_scalar(&new.type_name)
+    }
+
     fn field_types(&mut self, steps: &[&str], labels: (Option<Label>, Option<Label>), old_type: &str, new_type: &str) {
         let old_info = self.old.resolve_field_type(&self.place.old_scope, old_type);
         let new_info = self.new.resolve_field_type(&self.place.new_scope, new_type);
@@ -468,7 +476,7 @@ impl<'a> FieldComparison<'a> for Comparison<'_, 'a> {
     }
 
     fn fields(&mut self, oneof: Option<&str>, old: &'a Field, new: &'a Field) {
-        if !self.try_charge(1) {
+        if !self.try_charge(1) || self.is_unchanged_scalar(old, new) {
             return;
         }
         let tag = new.tag.to_string();

@@ -22,9 +22,14 @@ pub(crate) struct Side<'a> {
 }
 
 impl<'a> Side<'a> {
+    /// Whether the written type of a field is sure to mean a scalar.
+    pub(super) fn means_scalar(&self, written: &str) -> bool {
+        !self.has_scalar_namesake && is_scalar(written)
+    }
+
     /// Resolves the written type of a field. Most are scalars, which need not be looked for in every enclosing scope.
     pub(super) fn resolve_field_type(&self, scope: &Scope, written: &str) -> Option<(String, TypeInfo<'a>)> {
-        if !self.has_scalar_namesake && is_scalar(written) {
+        if self.means_scalar(written) {
             return None;
         }
         self.linker.resolve_type(scope, written)

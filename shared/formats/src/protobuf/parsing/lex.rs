@@ -34,7 +34,7 @@ pub(super) struct Reader<'a> {
 const MAX_MESSAGE: usize = 1000;
 
 /// Whether a byte can be part of a name or number: an ASCII letter or digit, `_`, `-` or `.`.
-fn is_word(byte: u8) -> bool {
+pub(crate) fn is_word(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-' | b'.')
 }
 
@@ -74,7 +74,10 @@ impl<'a> Reader<'a> {
     /// Skips blanks and comments, and returns the next character without consuming it. The end of the text is an error.
     pub(super) fn peek(&mut self) -> Result<char, SchemaError> {
         self.skip_blanks_and_comments()?;
-        self.text[self.at..].chars().next().ok_or_else(|| self.error("unexpected end of file"))
+        match self.byte() {
+            Some(byte) if byte.is_ascii() => Ok(char::from(byte)),
+            _ => self.text[self.at..].chars().next().ok_or_else(|| self.error("unexpected end of file")),
+        }
     }
 
     /// Skips blanks and comments, and consumes the next character if it is `expected`. Returns whether it was.
@@ -188,6 +191,11 @@ impl<'a> Reader<'a> {
 
         let mut content = String::new();
         loop {
+            let rest = &self.text[self.at..];
+            let plain = rest.bytes().take_while(|byte| !matches!(byte, b'"' | b'\'' | b'\\' | b'\n')).count();
+            content.push_str(&rest[..plain]);
+            self.at += plain;
+
             let Some(mut character) = self.text[self.at..].chars().next() else {
                 return Err(self.error("unterminated string"));
             };

@@ -1,7 +1,7 @@
 //! Reads the text of a `.proto` file into its model, and resolves the names of its types.
 
 pub(super) mod editions;
-mod lex;
+pub(super) mod lex;
 pub(super) mod link;
 pub(super) mod names;
 mod options;

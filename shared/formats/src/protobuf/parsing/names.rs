@@ -124,6 +124,7 @@ impl<'a> Collector<'_, 'a> {
 
 /// Whether a message has the option `map_entry = true`, which marks it as the key and value pair of a map.
 pub(crate) fn is_map_entry(message: &Message) -> bool {
-    // Most messages have no options.
-    !message.options.is_empty() && merged(&message.options).get("map_entry").is_some_and(is_true)
+    let options = message.options.iter().filter(|option| option.name.ends_with("map_entry"));
+    // Few messages have that option.
+    options.clone().next().is_some() && merged(options).get("map_entry").is_some_and(is_true)
 }

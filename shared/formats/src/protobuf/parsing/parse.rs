@@ -1,12 +1,11 @@
 //! Parses the statements of a `.proto` text. It accepts and refuses the same texts as the `ProtoParser` of Square's
 //! Wire, with its messages, and also reads editions.
 
-use std::collections::HashMap;
-
 use super::lex::{Reader, TextPlace};
 use super::options::{read_bracketed, read_option};
 use super::path::import_path;
 use crate::SchemaError;
+use crate::fast_map::FastMap;
 use crate::protobuf::limits::MAX_DEPTH;
 use crate::protobuf::model::{
     Constant, Enum, Extend, Extensions, Field, File, Group, Label, Message, Oneof, Reserved, Rpc, RpcMessage, Service,
@@ -61,8 +60,8 @@ impl<'a> Parser<'a> {
     /// Reads all declarations of a file. Two top-level types, or two services, with the same name are an error.
     fn file(&mut self) -> Result<File, SchemaError> {
         let mut file = File::default();
-        let mut type_places = HashMap::new();
-        let mut service_places = HashMap::new();
+        let mut type_places = FastMap::default();
+        let mut service_places = FastMap::default();
 
         loop {
             self.reader.skip_documentation()?;
@@ -94,7 +93,7 @@ impl<'a> Parser<'a> {
 
     fn check_unique_name(
         &self,
-        names: &mut HashMap<String, TextPlace>,
+        names: &mut FastMap<String, TextPlace>,
         name: &str,
         place: TextPlace,
     ) -> Result<(), SchemaError> {

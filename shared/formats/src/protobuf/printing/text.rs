@@ -1,6 +1,9 @@
 //! Prints a Protobuf file in the layout of Confluent's registry, including its trailing blanks (protobuf-canonical.md,
 //! stored text).
 
+use std::borrow::Cow;
+use std::fmt::Write as _;
+
 use crate::SchemaError;
 use crate::protobuf::model::{
     Constant, Enum, Extend, Extensions, Field, File, Group, MAX_TAG, Message, Oneof, Reserved, Rpc, RpcMessage,
@@ -19,7 +22,7 @@ pub const MAX_TEXT_BYTES: usize = 16 << 20;
 /// If the text would be longer than [`MAX_TEXT_BYTES`].
 pub(crate) fn print(file: &File) -> Result<String, SchemaError> {
     let is_edition = file.syntax.and_then(Syntax::edition).is_some();
-    let mut printer = Printer { text: String::new(), depth: 0, is_edition };
+    let mut printer = Printer { text: String::new(), statement: String::new(), depth: 0, is_edition };
     printer.file(file);
     if printer.text.len() > MAX_TEXT_BYTES {
         return Err(SchemaError::new(format!("the text is longer than {MAX_TEXT_BYTES} bytes when it is laid out")));
@@ -29,6 +32,8 @@ pub(crate) fn print(file: &File) -> Result<String, SchemaError> {
 
 struct Printer {
     text: String,
+    /// The buffer in which a statement is put together before its lines are indented.
+    statement: String,
     /// The level of indentation, which is the number of open braces around the current line.
     depth: usize,
     is_edition: bool,
@@ -91,6 +96,16 @@ impl Printer {
         }
     }
 
+    /// Appends the statement that `write` puts together, with its semicolon, as [`Self::line`] does.
+    fn statement(&mut self, write: impl FnOnce(&mut String)) {
+        let mut statement = std::mem::take(&mut self.statement);
+        statement.clear();
+        write(&mut statement);
+        statement.push(';');
+        self.line(&statement);
+        self.statement = statement;
+    }
+
     fn indent(&mut self) {
         for _ in 0..self.depth {
             self.text.push_str("  ");
@@ -135,7 +150,10 @@ impl Printer {
     }
 
     fn option(&mut self, option: &Opt) {
-        self.line(&format!("option {};", option_text(option)));
+        self.statement(|text| {
+            text.push_str("option ");
+            write_option(text, option, 0);
+        });
     }
 
     fn message(&mut self, message: &Message) {
@@ -184,7 +202,10 @@ impl Printer {
 
     fn constant(&mut self, constant: &Constant) {
         let Constant { name, number, options } = constant;
-        self.line(&format!("{name} = {number}{};", bracketed(options)));
+        self.statement(|text| {
+            write_numbered(text, name, *number);
+            write_options(text, options);
+        });
     }
 
     fn oneof(&mut self, oneof: &Oneof) {
@@ -209,9 +230,14 @@ impl Printer {
     }
 
     fn field(&mut self, field: &Field) {
-        let label = field.label.map(|label| format!("{} ", label.name())).unwrap_or_default();
-        let Field { type_name, name, tag, .. } = field;
-        self.line(&format!("{label}{type_name} {name} = {tag}{};", field_options(field)));
+        self.statement(|text| {
+            if let Some(label) = field.label {
+                text.extend([label.name(), " "]);
+            }
+            text.extend([&field.type_name, " "]);
+            write_numbered(text, &field.name, field.tag);
+            write_field_options(text, field);
+        });
     }
 
     fn reserved(&mut self, reserved: &[Reserved]) {
@@ -228,8 +254,10 @@ impl Printer {
 
     fn extensions(&mut self, extensions: &Extensions) {
         let items: Vec<String> = extensions.tags.iter().map(|tags| tags_text(*tags)).collect();
-        let options = bracketed(&extensions.options);
-        self.line(&format!("extensions {}{options};", items.join(", ")));
+        self.statement(|text| {
+            text.extend(["extensions ", &items.join(", ")]);
+            write_options(text, &extensions.options);
+        });
     }
 
     fn service(&mut self, service: &Service) {
@@ -268,11 +296,18 @@ pub(crate) fn tags_text(tags: Tags) -> String {
     }
 }
 
-/// Prints the square brackets after a field: its options, then its `default`, then its `json_name`. The result is empty
-/// if it has none of them.
-fn field_options(field: &Field) -> String {
+/// Writes the name and the number of a field or a constant, as in `id = 1`.
+fn write_numbered(text: &mut String, name: &str, number: i32) {
+    text.extend([name, " = "]);
+    // Writing to a string cannot fail.
+    let _ = write!(text, "{number}");
+}
+
+/// Writes the square brackets after a field: its options, then its `default`, then its `json_name`. It writes nothing
+/// if the field has none of them.
+fn write_field_options(text: &mut String, field: &Field) {
     if field.default.is_none() && field.json_name.is_none() {
-        return bracketed(&field.options);
+        return write_options(text, &field.options);
     }
     let default = field.default.as_ref().map(|default| {
         let value = match default_kind(&field.type_name) {
@@ -283,17 +318,15 @@ fn field_options(field: &Field) -> String {
     });
     let json_name = field.json_name.as_ref().map(|name| Opt::known("json_name", OptionValue::Text(name.clone())));
     let options: Vec<Opt> = field.options.iter().cloned().chain(default).chain(json_name).collect();
-    bracketed(&options)
+    write_options(text, &options);
 }
 
-/// Prints a space and then `options` in square brackets, or nothing if there are none. Several options get a line each.
-fn bracketed(options: &[Opt]) -> String {
-    let mut text = String::new();
+/// Writes a space and then `options` in square brackets, or nothing if there are none. Several options get a line each.
+fn write_options(text: &mut String, options: &[Opt]) {
     if !options.is_empty() {
         text.push(' ');
-        write_bracketed(&mut text, options, 0, write_option);
+        write_bracketed(text, options, 0, write_option);
     }
-    text
 }
 
 pub(crate) fn option_text(option: &Opt) -> String {
@@ -377,7 +410,10 @@ fn write_value(text: &mut String, value: &OptionValue, indent: usize) {
 }
 
 /// Escapes a text for use between the quotes of a Protobuf string.
-fn escaped(text: &str) -> String {
+fn escaped(text: &str) -> Cow<'_, str> {
+    if !text.bytes().any(|byte| matches!(byte, 0..0x20 | b'\\' | b'\'' | b'"')) {
+        return Cow::Borrowed(text);
+    }
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
         match character {
@@ -392,5 +428,5 @@ fn escaped(text: &str) -> String {
             character => escaped.push(character),
         }
     }
-    escaped
+    Cow::Owned(escaped)
 }

@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, clippy::print_stdout, reason = "tests")]
 
 mod limits;
+mod read_back;
 mod rows;
 mod shared_imports;
 mod tags;
