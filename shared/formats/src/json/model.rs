@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use super::draft::Draft;
+use crate::fast_map::FastMap;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 
 /// The index of a node in its [`Graph`].
@@ -17,7 +18,7 @@ pub(crate) struct Graph {
     pub(crate) documents: Vec<Arc<Json>>,
     pub(crate) document_headers: Vec<DocumentHeader>,
     /// The node that each `$ref` or `$dynamicRef` leads to, by the location of that keyword's value.
-    pub(crate) reference_targets: HashMap<SchemaSource, NodeId>,
+    pub(crate) reference_targets: FastMap<SchemaSource, NodeId>,
     pub(crate) root: NodeId,
     /// Whether the schema has a draft from 2019-09 on. In those drafts, a branch of a combination that has several
     /// kinds of rules, such as `type` and `enum`, counts as several branches.
@@ -150,7 +151,7 @@ pub(crate) struct ObjectRules {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NamedSchemas {
     list: Vec<(Arc<str>, NodeId)>,
-    places: HashMap<Arc<str>, usize>,
+    places: FastMap<Arc<str>, usize>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -248,13 +249,17 @@ impl Node {
     /// Estimates the node's memory in bytes, including the texts that it has copied from the document.
     pub(crate) fn bytes(&self) -> usize {
         /// The estimated memory of one entry in a node's rules, such as a property or a required name.
-        const ENTRY_BYTES: usize = 48;
+        const ENTRY_BYTES: usize = 80;
         let Annotations { id, title, description, default } = self.notes.as_deref().unwrap_or(&NO_NOTES);
-        let notes: usize = [id, title, description].into_iter().flatten().map(String::len).sum();
+        let texts: usize = [id, title, description].into_iter().flatten().map(String::len).sum();
+        let notes = texts + self.notes.as_deref().map_or(0, size_of_val);
         let values = match &self.kind {
             SchemaKind::Enum(values) => values.iter().map(String::len).sum(),
             SchemaKind::Const(text) | SchemaKind::MetaSchema(text) => text.len(),
-            SchemaKind::String(rules) => rules.pattern.as_ref().map_or(0, String::len),
+            SchemaKind::Reference(reference) => ENTRY_BYTES + reference.text.len(),
+            SchemaKind::String(rules) => size_of::<StringRules>() + rules.pattern.as_ref().map_or(0, String::len),
+            SchemaKind::Number(_) => size_of::<NumberRules>(),
+            SchemaKind::Array(_) => size_of::<ArrayRules>(),
             SchemaKind::Object(_) => size_of::<ObjectRules>(),
             _ => 0,
         };
@@ -355,6 +360,12 @@ impl AdditionalRule {
 }
 
 impl NamedSchemas {
+    /// Makes room for `count` more entries.
+    pub(crate) fn reserve(&mut self, count: usize) {
+        self.list.reserve_exact(count);
+        self.places.reserve(count);
+    }
+
     /// Adds the subschema `id` under `name`. An existing entry with that name is replaced, and keeps its position.
     pub(crate) fn insert(&mut self, name: &str, id: NodeId) {
         if let Some(place) = self.places.get(name) {

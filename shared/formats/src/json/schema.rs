@@ -14,6 +14,7 @@ use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
 use crate::field_graph::FieldGraph;
 use crate::json_text::{Json, Value};
+use crate::name_tree::NameTree;
 use crate::outline::Outline;
 use crate::search::PathPatterns;
 use crate::{NamedText, SchemaError, Strictness, TagEdit, TaggedEntity, json_tags};
@@ -99,6 +100,22 @@ impl JsonSchema {
     /// Estimates the memory of the parsed model in bytes, and builds the model if necessary. An invalid schema gives 0.
     pub(crate) fn model_bytes(&self) -> usize {
         self.graph().map_or(0, |graph| graph.nodes.iter().map(super::model::Node::bytes).sum())
+    }
+
+    /// Estimates the bytes of memory that the schema takes with its texts, trees and model. It builds the model if
+    /// necessary.
+    pub fn memory(&self) -> usize {
+        let Inner { json, text, references, .. } = &*self.inner;
+        let referenced: usize = references.iter().map(|other| other.name.len() + other.text.len()).sum();
+        let trees = match self.graph() {
+            Ok(graph) => graph.documents.iter().map(|document| document.memory()).sum(),
+            Err(_) => json.memory(),
+        };
+        text.capacity() + referenced + trees + self.model_bytes()
+    }
+
+    pub(crate) fn name_tree(&self) -> Result<NameTree, SchemaError> {
+        super::name_tree::of_document(&self.inner.json)
     }
 
     pub(crate) fn outline(&self) -> Result<Outline, SchemaError> {

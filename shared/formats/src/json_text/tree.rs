@@ -4,7 +4,9 @@
 use std::collections::HashMap;
 use std::ops::Range;
 
-/// Up to this many members, duplicate keys are found by comparing every pair. The keys of a larger object are sorted.
+use crate::memory::{of_list, of_text};
+
+/// Up to this many members, an object is searched one member after the other. A larger one has an index by name.
 const SMALL_OBJECT: usize = 8;
 
 /// A parsed JSON document. It preserves the order of members and the text of numbers.
@@ -13,7 +15,8 @@ pub struct Json {
     nodes: Vec<Node>,
     /// The texts of all strings, numbers and member names, one after the other.
     pub(super) texts: String,
-    /// The items and members of all arrays and objects. Those of one container are adjacent.
+    /// The items and members of all arrays and objects. Those of one container are adjacent. The members of a
+    /// large object are followed by its index, which is a copy of them in the order of [`sort_key`].
     children: Vec<Child>,
     root: u32,
 }
@@ -56,7 +59,34 @@ pub(super) enum Node {
     Number(Span),
     String(Span),
     Array(Span),
-    Object(Span),
+    Object(Span, NameFilter),
+}
+
+/// A summary of the names in an object, with one of 32 bits for each. A parser asks every object for dozens of keywords
+/// that it lacks, and this answers most of those questions without a search.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct NameFilter(u32);
+
+impl NameFilter {
+    #[inline]
+    fn bit(name: &[u8]) -> u32 {
+        let byte = |byte: Option<&u8>| usize::from(byte.copied().unwrap_or_default());
+        1 << ((name.len() + 3 * byte(name.first()) + 7 * byte(name.last())) % 32)
+    }
+
+    fn with(self, name: &[u8]) -> Self {
+        Self(self.0 | Self::bit(name))
+    }
+
+    #[inline]
+    fn may_have(self, name: &[u8]) -> bool {
+        self.0 & Self::bit(name) != 0
+    }
+}
+
+/// Returns what orders a name in the index of an object. The length comes first, since it is quick to compare.
+fn sort_key(name: &[u8]) -> (usize, &[u8]) {
+    (name.len(), name)
 }
 
 /// The type of a JSON value.
@@ -124,12 +154,42 @@ impl Json {
     /// Adds an object of `members`, and returns its id. Members with the same name become one, at the position of the
     /// first and with the value of the last.
     pub(super) fn push_object(&mut self, members: &[Child]) -> u32 {
-        let span = if self.has_duplicates(members) {
-            self.push_children(&self.merge_duplicates(members))
+        let node = self.object(members);
+        self.push(node)
+    }
+
+    /// Adds the `members` of an object, and its index if it is large. Returns the node, which is not added yet.
+    fn object(&mut self, members: &[Child]) -> Node {
+        let span = self.push_children(members);
+        let has_duplicates = if members.len() <= SMALL_OBJECT {
+            self.has_duplicates(members)
         } else {
-            self.push_children(members)
+            let sorted = self.push_index(members);
+            self.children[sorted.range()].windows(2).any(|pair| self.name(&pair[0]) == self.name(&pair[1]))
         };
-        self.push(Node::Object(span))
+        if has_duplicates {
+            self.children.truncate(span.range().start);
+            return self.object(&self.merge_duplicates(members));
+        }
+        Node::Object(span, members.iter().fold(NameFilter::default(), |filter, member| filter.with(self.name(member))))
+    }
+
+    fn push_index(&mut self, members: &[Child]) -> Span {
+        let span = self.push_children(members);
+        let texts = self.texts.as_bytes();
+        self.children[span.range()].sort_unstable_by_key(|member| sort_key(&texts[member.name.range()]));
+        span
+    }
+
+    /// Returns the id of the value that the object with these `members` has under `name`.
+    fn find_member(&self, members: Span, name: &[u8]) -> Option<u32> {
+        let members = members.range();
+        if members.len() <= SMALL_OBJECT {
+            return self.children[members].iter().find(|member| self.name(member) == name).map(|member| member.id);
+        }
+        let sorted = &self.children[members.end..members.end + members.len()];
+        let place = sorted.binary_search_by_key(&sort_key(name), |member| sort_key(self.name(member))).ok()?;
+        Some(sorted[place].id)
     }
 
     fn push_children(&mut self, children: &[Child]) -> Span {
@@ -142,16 +202,14 @@ impl Json {
         &self.texts[span.range()]
     }
 
+    fn name(&self, member: &Child) -> &[u8] {
+        &self.texts.as_bytes()[member.name.range()]
+    }
+
     fn has_duplicates(&self, members: &[Child]) -> bool {
-        if members.len() <= SMALL_OBJECT {
-            let is_repeated = |(at, member): (usize, &Child)| {
-                members[..at].iter().any(|earlier| self.text(earlier.name) == self.text(member.name))
-            };
-            return members.iter().enumerate().any(is_repeated);
-        }
-        let mut names: Vec<&str> = members.iter().map(|member| self.text(member.name)).collect();
-        names.sort_unstable();
-        names.windows(2).any(|pair| pair[0] == pair[1])
+        let is_repeated =
+            |(at, member): (usize, &Child)| members[..at].iter().any(|earlier| self.name(earlier) == self.name(member));
+        members.iter().enumerate().any(is_repeated)
     }
 
     fn merge_duplicates(&self, members: &[Child]) -> Vec<Child> {
@@ -197,6 +255,11 @@ impl Json {
         }
     }
 
+    /// Returns the bytes of heap memory that the tree takes.
+    pub(crate) fn memory(&self) -> usize {
+        of_list(&self.nodes) + of_text(&self.texts) + of_list(&self.children)
+    }
+
     /// Returns the top-level value of the document.
     pub fn root(&self) -> Value<'_> {
         Value { json: self, id: self.root }
@@ -216,7 +279,7 @@ impl<'a> Value<'a> {
 
     /// Returns the members of an object. Any other value has none.
     fn named_children(self) -> &'a [Child] {
-        if let Node::Object(span) = self.node() { &self.json.children[span.range()] } else { &[] }
+        if let Node::Object(span, _) = self.node() { &self.json.children[span.range()] } else { &[] }
     }
 
     /// Returns the items of an array. Any other value has none.
@@ -247,7 +310,7 @@ impl<'a> Value<'a> {
             Node::Number(_) => JsonKind::Number,
             Node::String(_) => JsonKind::String,
             Node::Array(_) => JsonKind::Array,
-            Node::Object(_) => JsonKind::Object,
+            Node::Object(..) => JsonKind::Object,
         }
     }
 
@@ -277,9 +340,14 @@ impl<'a> Value<'a> {
     }
 
     /// The value of the member `key`; `None` if this is not an object or has no such member.
+    #[inline]
     pub fn get(self, key: &str) -> Option<Self> {
-        let is_wanted = |member: &&Child| member.name.range().len() == key.len() && self.json.text(member.name) == key;
-        self.named_children().iter().find(is_wanted).map(|member| self.at(member.id))
+        match self.node() {
+            Node::Object(members, filter) if filter.may_have(key.as_bytes()) => {
+                self.json.find_member(members, key.as_bytes()).map(|id| self.at(id))
+            }
+            _ => None,
+        }
     }
 
     /// The members of an object in order; empty for any other value.
@@ -322,45 +390,49 @@ impl<'a> Value<'a> {
     /// Copies this value into a tree of its own. For each object, `edit` gets the copy so far, the object's id in this
     /// tree, and its copied members, which it may change.
     fn copy(self, edit: impl Fn(&mut Json, u32, &mut Vec<Child>)) -> Json {
+        let first = self.first_below();
+        let count = (self.id - first) as usize;
         let mut copy = Json::new();
-        let ids = self.below();
-        // The id in the copy of each of `ids` that has been copied.
-        let mut copied = Vec::with_capacity(ids.len());
+        copy.nodes.reserve_exact(count + 1);
+        copy.children.reserve_exact(count);
+        // The id in the copy of each value below this one that has been copied.
+        let mut copied = Vec::with_capacity(count);
         let mut children = Vec::new();
 
-        for &id in &ids {
+        for id in first..=self.id {
             let value = self.at(id);
             children.clear();
             for child in value.named_children().iter().chain(value.unnamed_children()) {
                 let name = copy.push_text(self.json.text(child.name));
-                children.push(Child { name, id: copied[ids.partition_point(|&other| other < child.id)] });
+                children.push(Child { name, id: copied[(child.id - first) as usize] });
             }
 
             let node = match value.node() {
                 Node::Number(span) => Node::Number(copy.push_text(self.json.text(span))),
                 Node::String(span) => Node::String(copy.push_text(self.json.text(span))),
                 Node::Array(_) => Node::Array(copy.push_children(&children)),
-                Node::Object(_) => {
+                Node::Object(..) => {
                     edit(&mut copy, id, &mut children);
-                    Node::Object(copy.push_children(&children))
+                    copy.object(&children)
                 }
                 literal @ (Node::Null | Node::Bool(_)) => literal,
             };
-            copied.push(copy.push(node));
+            let id_in_copy = copy.push(node);
+            if id != self.id {
+                copied.push(id_in_copy);
+            }
         }
         copy
     }
 
-    /// The ids of this value and all below it, in ascending order, which puts children before parents.
-    fn below(self) -> Vec<u32> {
-        let mut ids = vec![self.id];
-        let mut next = 0;
-        while let Some(value) = ids.get(next).map(|&id| self.at(id)) {
-            next += 1;
-            ids.extend(value.named_children().iter().chain(value.unnamed_children()).map(|child| child.id));
+    /// Returns the lowest id of this value and all below it. The ids from there to this value's are those of the values
+    /// below it, and of members that a later one has replaced.
+    fn first_below(self) -> u32 {
+        let mut first = self;
+        while let Some(id) = first.named_children().iter().chain(first.unnamed_children()).map(|child| child.id).min() {
+            first = self.at(id);
         }
-        ids.sort_unstable();
-        ids
+        first.id
     }
 
     /// Returns the JSON pointer (RFC 6901) from this value to the nested value with the given `id`. It is empty if `id`

@@ -13,6 +13,7 @@ use super::differences::{FoundDifferences, FoundEntry, Graphs, NodePair, PathSte
 use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
 use crate::difference_lists::{DifferenceEntry, List};
+use crate::fast_map::FastMap;
 use crate::json::model::NodeId;
 
 /// The most pairs of subschemas that one compatibility check may compare, over all its passes. This bounds its memory.
@@ -51,9 +52,9 @@ pub(crate) struct Checker<'a> {
     pub(crate) graphs: Graphs<'a>,
     policy: Policy,
     pub(crate) wanted: DifferenceFilter,
-    memo: HashMap<NodePair, PairState>,
+    memo: FastMap<NodePair, PairState>,
     /// The pairs of subschemas that earlier passes over both schemas found incompatible, with their outcomes.
-    failing: HashMap<NodePair, PairOutcome>,
+    failing: FastMap<NodePair, PairOutcome>,
     /// The recursive pairs of subschemas that were met again during their own comparison, and assumed to be compatible.
     assumed: HashSet<NodePair>,
     /// The pairs of subschemas that must be compared before the current pair can be finished.
@@ -101,8 +102,8 @@ impl<'a> Checker<'a> {
             graphs,
             policy,
             wanted,
-            memo: HashMap::new(),
-            failing: HashMap::new(),
+            memo: FastMap::default(),
+            failing: FastMap::default(),
             assumed: HashSet::new(),
             needs: Vec::new(),
             findings: FoundDifferences::new(),

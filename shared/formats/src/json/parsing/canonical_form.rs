@@ -1,25 +1,53 @@
 //! Finds duplicate branches in a JSON Schema, which are those that Confluent would print as the same text.
 
-use std::collections::HashMap;
-use std::fmt::Write as _;
+use std::mem::{Discriminant, discriminant};
 
+use crate::fast_map::FastMap;
 use crate::json::model::{AdditionalRule, ArrayRules, Graph, Node, NodeId, ObjectRules, SchemaKind, StringRules};
 use crate::json_text::{KeyOrder, write_string};
 
-/// The keywords that the parser knows in any draft, between spaces. Other keywords are compared by their JSON text.
-const KNOWN: &str = " $anchor $defs $dynamicAnchor $dynamicRef $id $ref additionalItems additionalProperties allOf \
-    anyOf const contains default definitions dependencies dependentRequired dependentSchemas deprecated description \
-    else enum exclusiveMaximum exclusiveMinimum format id if items maxContains maxItems maxLength maxProperties \
-    maximum minContains minItems minLength minProperties minimum multipleOf not oneOf pattern patternProperties \
-    prefixItems properties propertyNames readOnly required then title type unevaluatedItems unevaluatedProperties \
-    uniqueItems writeOnly ";
+/// The keywords that the parser knows in any draft, sorted. Other keywords are compared by their JSON text.
+#[rustfmt::skip]
+const KNOWN: &[&str] = &[
+    "$anchor", "$defs", "$dynamicAnchor", "$dynamicRef", "$id", "$ref", "additionalItems", "additionalProperties",
+    "allOf", "anyOf", "const", "contains", "default", "definitions", "dependencies", "dependentRequired",
+    "dependentSchemas", "deprecated", "description", "else", "enum", "exclusiveMaximum", "exclusiveMinimum", "format",
+    "id", "if", "items", "maxContains", "maxItems", "maxLength", "maxProperties", "maximum", "minContains", "minItems",
+    "minLength", "minProperties", "minimum", "multipleOf", "not", "oneOf", "pattern", "patternProperties",
+    "prefixItems", "properties", "propertyNames", "readOnly", "required", "then", "title", "type", "unevaluatedItems",
+    "unevaluatedProperties", "uniqueItems", "writeOnly",
+];
+
+/// Some parts of a subschema that are quick to compare. Two subschemas that differ in them are no duplicates.
+#[derive(PartialEq, Eq, Hash)]
+pub(super) struct Sketch<'g> {
+    kind: Discriminant<SchemaKind>,
+    title: Option<&'g str>,
+    description: Option<&'g str>,
+    /// The text of a reference or a constant, or the first of the names or values that the subschema lists.
+    first_text: Option<&'g str>,
+}
+
+impl<'g> Sketch<'g> {
+    pub(super) fn of(node: &'g Node) -> Self {
+        let first_text = match &node.kind {
+            SchemaKind::Reference(reference) => Some(reference.text.as_str()),
+            // The order of properties does not count.
+            SchemaKind::Object(rules) => rules.properties.iter().map(|(name, _)| name).min(),
+            kind => kind.listed_values().and_then(<[String]>::first).map(String::as_str),
+        };
+        let notes = node.notes();
+        let (title, description) = (notes.title.as_deref(), notes.description.as_deref());
+        Self { kind: discriminant(&node.kind), title, description, first_text }
+    }
+}
 
 /// Gives each subschema a number, which is the same for two that Confluent would print as the same text. This finds the
 /// duplicate branches of a combination such as `anyOf`.
 #[derive(Default)]
 pub(super) struct Forms {
-    numbers: HashMap<String, usize>,
-    of_nodes: HashMap<NodeId, usize>,
+    numbers: FastMap<String, usize>,
+    of_nodes: FastMap<NodeId, usize>,
 }
 
 impl Forms {
@@ -48,10 +76,12 @@ impl Forms {
     fn print(&self, graph: &Graph, id: NodeId) -> String {
         let node = graph.node(id);
         let mut out = self.rules(&node.kind);
-        // Writing to a string cannot fail.
         let notes = node.notes();
-        let _ = write!(out, "|{:?}|{:?}|{:?}", notes.id, notes.title, notes.description);
-        let _ = write!(out, "|{:?}", notes.default.as_ref().map(|default| &default.text));
+        let default = notes.default.as_ref().map(|default| &default.text);
+        for note in [notes.id.as_ref(), notes.title.as_ref(), notes.description.as_ref(), default] {
+            out.push('|');
+            write_optional(note.map(String::as_str), &mut out);
+        }
         other_keywords(graph, node, &mut out);
         out
     }
@@ -143,6 +173,14 @@ impl Forms {
     }
 }
 
+/// Appends `text` as a JSON string, or a dash if there is none.
+fn write_optional(text: Option<&str>, out: &mut String) {
+    match text {
+        Some(text) => write_string(text, out),
+        None => out.push('-'),
+    }
+}
+
 /// Appends to `out` the keywords of a subschema that the parser does not know, with their values, sorted by name.
 fn other_keywords(graph: &Graph, node: &Node, out: &mut String) {
     let Some((source, json)) =
@@ -150,15 +188,22 @@ fn other_keywords(graph: &Graph, node: &Node, out: &mut String) {
     else {
         return;
     };
-    let mut others: Vec<_> = json
-        .value(source.value)
-        .members()
-        .filter(|(key, _)| key.contains(' ') || !KNOWN.contains(&format!(" {key} ")))
-        .collect();
+    let mut others: Vec<_> =
+        json.value(source.value).members().filter(|(key, _)| KNOWN.binary_search(key).is_err()).collect();
     others.sort_by_key(|(key, _)| *key);
     for (key, value) in others {
         out.push('|');
         write_string(key, out);
         out.push_str(&value.to_text(KeyOrder::Sorted));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_known_keywords_are_sorted() {
+        assert!(KNOWN.is_sorted());
     }
 }

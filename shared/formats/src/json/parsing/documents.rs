@@ -1,5 +1,7 @@
 //! Holds the JSON documents of a schema and of its references, and finds places in them by name and by JSON pointer.
 
+use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -15,17 +17,22 @@ use crate::json::text;
 use crate::json_text::{Json, JsonKind, Value};
 use crate::{NamedText, SchemaError};
 
-/// An object with at least this many members gets an index by name. In a smaller one, they are searched one by one.
-const INDEXED: usize = 32;
-
 pub(crate) struct Documents<'a> {
     pub(crate) tolerance: Tolerance,
     list: Vec<Document>,
     /// The texts of all references, under each name by which a `$ref` can find them. Each is loaded on its first use.
-    waiting: HashMap<String, &'a NamedText>,
+    waiting: HashMap<String, Waiting<'a>>,
     read: HashMap<String, usize>,
     /// The subschemas of all documents read so far, by their URIs. Only drafts from 2019-09 on use this.
     anchors: Anchors,
+}
+
+/// A reference to which no `$ref` may have led yet.
+#[derive(Clone)]
+struct Waiting<'a> {
+    reference: &'a NamedText,
+    /// Its parsed text, if that had to be checked in advance.
+    json: Option<Arc<Json>>,
 }
 
 struct Document {
@@ -36,8 +43,8 @@ struct Document {
     uri: Arc<str>,
     /// For drafts 4 to 7, an index of the document's subschemas by their ids. It is built when first needed.
     ids: Option<LocationsById>,
-    /// For each large JSON object, by its id, an index of its members by name. It is built at the first lookup.
-    members: HashMap<u32, HashMap<Box<str>, u32>>,
+    /// The base URI within the document's root, from which every pointer starts. It is resolved when first needed.
+    root_base: OnceCell<Result<Arc<str>, String>>,
 }
 
 impl<'a> Documents<'a> {
@@ -74,17 +81,17 @@ impl<'a> Documents<'a> {
         uri::check(name).map_err(in_name)?;
         if draft == Draft::Draft2019On {
             if uri::scheme(name).is_none() && !name.starts_with('.') {
-                self.waiting.insert(format!("./{name}"), reference);
+                self.waiting.insert(format!("./{name}"), Waiting { reference, json: None });
             }
-            self.waiting.insert(name.clone(), reference);
+            self.waiting.insert(name.clone(), Waiting { reference, json: None });
             return Ok(());
         }
         // The older drafts read all documents, also unused ones, and resolve their names against the schema's own URI.
-        let json = text::read(&reference.text).map_err(|error| in_reference(name, &error))?;
+        let json = read_reference(reference)?;
         if json.root().kind() != JsonKind::Object {
             return Err(SchemaError::new(format!("in the reference {name}: expected an object at the root")));
         }
-        self.waiting.insert(uri::resolve(base, name), reference);
+        self.waiting.insert(uri::resolve(base, name), Waiting { reference, json: Some(json) });
         Ok(())
     }
 
@@ -134,8 +141,8 @@ impl<'a> Documents<'a> {
             // The name of the reference counts, and not the id within.
             return Ok(SchemaLocation { document, value: root.id(), base: Arc::clone(&entry.uri) });
         }
-        let base = base_within(entry.draft, self.tolerance, &entry.uri, root)
-            .map_err(|what| entry.reader().error(root, &what))?;
+        let base = entry.root_base.get_or_init(|| base_within(entry.draft, self.tolerance, &entry.uri, root));
+        let base = base.clone().map_err(|what| entry.reader().error(root, &what))?;
         Ok(SchemaLocation { document, value: root.id(), base })
     }
 
@@ -151,15 +158,15 @@ impl<'a> Documents<'a> {
         if let Some(document) = self.read.get(uri) {
             return Ok(Some(*document));
         }
-        let Some(reference) = self.waiting.get(uri).copied() else {
+        let Some(Waiting { reference, json }) = self.waiting.get(uri).cloned() else {
             return Ok(None);
         };
         let name = &reference.name;
-        let json = text::read(&reference.text).map_err(|error| in_reference(name, &error))?;
+        let json = json.map_or_else(|| read_reference(reference), Ok)?;
         text::check_root(&json).map_err(|error| in_reference(name, &error))?;
         let draft = if self.tolerance == Tolerance::Strict { from.of_referenced(json.root()) } else { Ok(from) };
         let draft = draft.map_err(|what| SchemaError::new(what).at(name, "/$schema"))?;
-        let document = self.add(Document::new(Arc::new(json), name, draft, uri.into()))?;
+        let document = self.add(Document::new(json, name, draft, uri.into()))?;
         self.read.insert(uri.to_owned(), document);
         Ok(Some(document))
     }
@@ -200,12 +207,12 @@ impl<'a> Documents<'a> {
     /// Follows a JSON pointer, given as its escaped `steps`, from the location `from`, and returns where it leads. It
     /// fails if a step leads nowhere or to an object with an invalid id.
     pub(crate) fn walk<'s>(
-        &mut self,
+        &self,
         from: SchemaLocation,
         steps: impl Iterator<Item = &'s str>,
     ) -> Result<SchemaLocation, SchemaError> {
-        let entry = &mut self.list[from.document];
-        let json = Arc::clone(&entry.json);
+        let entry = &self.list[from.document];
+        let json = &*entry.json;
         let mut value = json.value(from.value);
         let mut base = from.base;
         let mut in_defs = false;
@@ -213,7 +220,7 @@ impl<'a> Documents<'a> {
             let step = unescape(step);
             let next = match value.kind() {
                 JsonKind::Array => step.parse().ok().and_then(|index| value.item(index)),
-                _ => entry.member(value, &step).or_else(|| entry.bridged(&json, value, in_defs, &step)),
+                _ => value.get(&step).or_else(|| bridged(json, value, in_defs, &step)),
             };
             let Some(next) = next else {
                 let at = json.root().pointer_to(value.id());
@@ -230,33 +237,22 @@ impl<'a> Documents<'a> {
 
 impl Document {
     fn new(json: Arc<Json>, name: &str, draft: Draft, uri: Arc<str>) -> Self {
-        Self { json, name: name.into(), draft, uri, ids: None, members: HashMap::new() }
+        Self { json, name: name.into(), draft, uri, ids: None, root_base: OnceCell::new() }
     }
 
     fn reader(&self) -> Reader<'_> {
         Reader { json: &self.json, name: &self.name }
     }
+}
 
-    /// Returns the member `key` of the object `value`. A large object is indexed by name at its first lookup.
-    fn member<'v>(&mut self, value: Value<'v>, key: &str) -> Option<Value<'v>> {
-        if value.members().len() < INDEXED {
-            return value.get(key);
-        }
-        let index = self.members.entry(value.id());
-        let index = index.or_insert_with(|| value.members().map(|(key, value)| (key.into(), value.id())).collect());
-        index.get(key).map(|id| value.within(*id))
+/// The fallback for a JSON pointer such as `#/$defs/A` that leads nowhere: it looks in the top-level `definitions`
+/// instead of `$defs`. A pointer into `definitions` never falls back to `$defs`.
+fn bridged<'v>(json: &'v Json, value: Value<'v>, in_defs: bool, step: &str) -> Option<Value<'v>> {
+    let definitions = json.root().get("definitions").filter(|definitions| definitions.kind() == JsonKind::Object)?;
+    if value.id() == json.root().id() && step == "$defs" {
+        return Some(definitions);
     }
-
-    /// The fallback for a JSON pointer such as `#/$defs/A` that leads nowhere: it looks in the top-level `definitions`
-    /// instead of `$defs`. A pointer into `definitions` never falls back to `$defs`.
-    fn bridged<'v>(&mut self, json: &'v Json, value: Value<'v>, in_defs: bool, step: &str) -> Option<Value<'v>> {
-        let definitions =
-            json.root().get("definitions").filter(|definitions| definitions.kind() == JsonKind::Object)?;
-        if value.id() == json.root().id() && step == "$defs" {
-            return Some(definitions);
-        }
-        if in_defs { self.member(definitions, step) } else { None }
-    }
+    if in_defs { definitions.get(step) } else { None }
 }
 
 /// Returns the URI in the `$id` of a schema's root, or in its `id` for draft 4. Without one, the result is empty.
@@ -280,13 +276,20 @@ fn own_uri(draft: Draft, root: &Json) -> Result<String, SchemaError> {
     Ok(text.to_owned())
 }
 
+fn read_reference(reference: &NamedText) -> Result<Arc<Json>, SchemaError> {
+    text::read(&reference.text).map(Arc::new).map_err(|error| in_reference(&reference.name, &error))
+}
+
 fn in_reference(name: &str, error: &SchemaError) -> SchemaError {
     SchemaError::new(format!("in the reference {name}: {error}"))
 }
 
 /// Decodes a part of a URI, such as one segment of the JSON pointer in its fragment. It first decodes `%41` and `+` as
 /// in HTML forms, and then the pointer escapes `~1` and `~0`.
-pub(crate) fn unescape(step: &str) -> String {
+pub(crate) fn unescape(step: &str) -> Cow<'_, str> {
+    if !step.bytes().any(|byte| matches!(byte, b'+' | b'%' | b'~')) {
+        return Cow::Borrowed(step);
+    }
     let mut bytes = Vec::with_capacity(step.len());
     let mut rest = step.bytes();
     while let Some(byte) = rest.next() {
@@ -300,7 +303,7 @@ pub(crate) fn unescape(step: &str) -> String {
         };
         bytes.push(decoded);
     }
-    registrar_text::unescape_pointer_step(&String::from_utf8_lossy(&bytes))
+    Cow::Owned(registrar_text::unescape_pointer_step(&String::from_utf8_lossy(&bytes)))
 }
 
 fn hex(digits: &[u8]) -> Option<u8> {

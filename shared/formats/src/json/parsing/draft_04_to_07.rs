@@ -4,6 +4,7 @@
 use super::loader::{Loader, NodePlace, check_pattern, in_hash_order};
 use super::read::{Fields, sorted};
 use crate::SchemaError;
+use crate::fast_map::FastMap;
 use crate::json::draft::Draft;
 use crate::json::model::{
     Annotations, ArrayRules, Combinator, Conditional, DefaultValue, Node, NumberRules, ObjectRules, SchemaKind,
@@ -42,7 +43,7 @@ pub(super) fn build(loader: &mut Loader<'_>, place: &NodePlace) -> Result<Node, 
         let kind = loader.reference(place, reference, false)?;
         return Ok(Node::noted(kind, notes));
     }
-    let mut builder = Builder { loader, place, fields, used: Vec::new() };
+    let mut builder = Builder { loader, place, fields, is_read: [false; 4] };
     let mut parts = builder.parts()?;
     let kind = match parts.len() {
         0 => SchemaKind::Empty,
@@ -93,9 +94,9 @@ struct Builder<'b, 'l> {
     loader: &'b mut Loader<'l>,
     place: &'b NodePlace,
     fields: Fields<'b>,
-    /// The keywords of the JSON types whose rules have been read already, such as `minLength` for strings. This keeps
-    /// them from being turned into rules a second time.
-    used: Vec<&'static str>,
+    /// Whether the keywords of each [`Group`] have been read already. This keeps them from being turned into rules a
+    /// second time.
+    is_read: [bool; 4],
 }
 
 impl Builder<'_, '_> {
@@ -124,12 +125,12 @@ impl Builder<'_, '_> {
         // parts.
         parts.extend(self.typed()?);
         for group in [Group::Array, Group::Object, Group::Number, Group::String] {
-            if self.has_unused(self.keywords(group)) {
+            if !self.is_read[group as usize] && self.has_any(self.keywords(group)) {
                 parts.push(self.untyped_rules(group)?);
             }
         }
 
-        if self.place.draft == Draft::Draft7 && self.has_unused(&CONDITIONAL_KEYWORDS) {
+        if self.place.draft == Draft::Draft7 && self.has_any(&CONDITIONAL_KEYWORDS) {
             parts.push(SchemaKind::Conditional(Conditional {
                 condition: self.loader.schema(self.place, "if")?,
                 then: self.loader.schema(self.place, "then")?,
@@ -158,7 +159,7 @@ impl Builder<'_, '_> {
         }
         // A repeated name shares its node. Otherwise each repetition would copy all rules of the schema.
         let mut branches = Vec::new();
-        let mut nodes = std::collections::HashMap::new();
+        let mut nodes = FastMap::default();
         for item in value.items() {
             let name = reader.string(item)?;
             if !nodes.contains_key(name) {
@@ -193,12 +194,12 @@ impl Builder<'_, '_> {
         }
     }
 
-    fn has_unused(&self, keywords: &[&str]) -> bool {
-        keywords.iter().any(|key| self.fields.get(key).is_some() && !self.used.contains(key))
+    fn has_any(&self, keywords: &[&str]) -> bool {
+        keywords.iter().any(|key| self.fields.get(key).is_some())
     }
 
     fn rules(&mut self, group: Group, typed: bool, integer: bool) -> Result<SchemaKind, SchemaError> {
-        self.used.extend(self.keywords(group));
+        self.is_read[group as usize] = true;
         match group {
             Group::String => self.string_rules(typed).map(|rules| SchemaKind::String(Box::new(rules))),
             Group::Number => self.number_rules(typed, integer).map(|rules| SchemaKind::Number(Box::new(rules))),
@@ -289,7 +290,9 @@ impl Builder<'_, '_> {
             self.place.check_id(properties)?;
         }
         let id_keyword = self.place.draft.id_keyword();
-        for (name, value) in fields.members("properties")? {
+        let properties = fields.members("properties")?;
+        rules.properties.reserve(properties.len());
+        for (name, value) in properties {
             // Confluent reads such a member as the id of the `properties` object, and not as a property.
             if name == id_keyword && value.kind() != JsonKind::Object {
                 continue;

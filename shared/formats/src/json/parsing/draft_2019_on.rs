@@ -248,7 +248,9 @@ impl Builder<'_, '_> {
     fn object_parts(&mut self) -> Result<Vec<KeywordPart>, SchemaError> {
         let mut parts = Vec::new();
         let mut rules = ObjectRules::default();
-        for (name, value) in self.fields.members("properties")? {
+        let properties = self.fields.members("properties")?;
+        rules.properties.reserve(properties.len());
+        for (name, value) in properties {
             rules.properties.insert(name, self.loader.child(self.place, value)?);
         }
         for (name, value) in self.fields.members("patternProperties")? {

@@ -14,7 +14,7 @@ use crate::SchemaError;
 use crate::fast_map::FastMap;
 use crate::json::draft::Draft;
 use crate::json::model::{AdditionalRule, Graph, Node, NodeId, Reference, SchemaKind, SchemaSource};
-use crate::json_text::{Json, JsonKind, KeyOrder, Value};
+use crate::json_text::{self, Json, JsonKind, KeyOrder, Value};
 
 /// Builds the model of a JSON Schema: a node for the root, and for each subschema that its keywords lead to.
 pub(super) struct Loader<'a> {
@@ -29,6 +29,8 @@ pub(super) struct Loader<'a> {
     meta_schemas: FastMap<String, NodeId>,
     queue: VecDeque<(NodeId, SchemaLocation, Owner)>,
     copied_bytes: usize,
+    /// The buffer into which the target of a `$ref` is printed to measure it.
+    printed: String,
 }
 
 /// Until the parsed model has this many nodes, a subschema that a `$ref` points to is loaded a second time, as a copy.
@@ -142,6 +144,7 @@ impl<'a> Loader<'a> {
             meta_schemas: FastMap::default(),
             queue: VecDeque::new(),
             copied_bytes: 0,
+            printed: String::new(),
         }
     }
 
@@ -174,7 +177,8 @@ impl<'a> Loader<'a> {
     }
 
     /// Ends the loading, and returns the parsed model together with the JSON documents from which it was read.
-    pub(super) fn into_graph(self) -> Graph {
+    pub(super) fn into_graph(mut self) -> Graph {
+        self.graph.nodes.shrink_to_fit();
         Graph { document_headers: self.documents.headers(), documents: self.documents.into_list(), ..self.graph }
     }
 
@@ -264,7 +268,9 @@ impl<'a> Loader<'a> {
         if self.copied_bytes > MAX_COPIED_BYTES {
             return Owner::Shared;
         }
-        self.copied_bytes += self.documents.json(target.document).value(target.value).to_text(KeyOrder::Kept).len();
+        self.printed.clear();
+        json_text::write(self.documents.json(target.document).value(target.value), KeyOrder::Kept, &mut self.printed);
+        self.copied_bytes += self.printed.len();
         Owner::ReferenceTarget(self.graph.nodes.len())
     }
 

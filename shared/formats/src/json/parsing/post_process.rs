@@ -3,7 +3,9 @@
 
 use std::collections::HashSet;
 
-use super::canonical_form;
+use foldhash::fast::RandomState;
+
+use super::canonical_form::{Forms, Sketch};
 use crate::SchemaError;
 use crate::json::model::{Graph, NodeId, SchemaKind};
 
@@ -23,14 +25,12 @@ pub(super) fn run(graph: &mut Graph) -> Result<(), SchemaError> {
         flatten(graph, *id);
     }
 
-    let mut forms = canonical_form::Forms::default();
+    let mut forms = Forms::default();
     for id in combinations {
         let SchemaKind::Combined(combined) = graph.kind(id) else { continue };
-        // Branches of different kinds cannot be written alike.
-        let mut kinds = HashSet::new();
-        let all_kinds_differ =
-            combined.branches.iter().all(|branch| kinds.insert(std::mem::discriminant(graph.kind(*branch))));
-        if all_kinds_differ {
+        let mut sketches = HashSet::with_capacity_and_hasher(combined.branches.len(), RandomState::default());
+        let are_all_different = combined.branches.iter().all(|branch| sketches.insert(Sketch::of(graph.node(*branch))));
+        if are_all_different {
             let branches = combined.branches.clone();
             set_distinct(graph, id, branches);
             continue;

@@ -49,6 +49,7 @@ impl Reader<'_> {
 }
 
 impl<'j> Fields<'j> {
+    #[inline]
     pub(super) fn get(self, key: &str) -> Option<Value<'j>> {
         self.source.get(key)
     }

@@ -199,7 +199,7 @@ fn find_document(
 
 /// Follows a fragment that is no anchor as a JSON pointer from `from`. Fails if it does not begin with `/`.
 fn follow_pointer(
-    documents: &mut Documents<'_>,
+    documents: &Documents<'_>,
     from: SchemaLocation,
     fragment: &str,
 ) -> Result<SchemaLocation, SchemaError> {

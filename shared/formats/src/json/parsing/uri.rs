@@ -1,8 +1,6 @@
 //! URIs as `java.net.URI` reads and resolves them: `..` stays if it has nothing to remove, and a base without a path is
 //! only extended.
 
-use std::fmt::Write as _;
-
 /// The most bytes that the URI in a `$id` or `$ref` may have, not counting its fragment.
 const MAX_LENGTH: usize = 2_000;
 
@@ -18,6 +16,9 @@ struct UriParts<'a> {
 
 /// Checks that `text` is a valid URI reference. The error is a message that says what is wrong.
 pub(crate) fn check(text: &str) -> Result<(), String> {
+    if is_plain_fragment(text) {
+        return Ok(());
+    }
     let parts = cut(text);
     check_length(text)?;
     if let Some((index, _)) = text.char_indices().find(|(_, c)| !is_legal(*c)) {
@@ -48,6 +49,12 @@ pub(crate) fn check(text: &str) -> Result<(), String> {
         return Err(format!("Expected a scheme-specific part: {text}"));
     }
     Ok(())
+}
+
+/// Whether `text` is a fragment such as `#/$defs/line-item`. Most references are, and no rule can refuse one.
+fn is_plain_fragment(text: &str) -> bool {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'/' | b'$' | b'_' | b'-' | b'.');
+    text.strip_prefix('#').is_some_and(|fragment| fragment.bytes().all(is_plain))
 }
 
 /// Splits a URI at its first `#`, and returns the text before it and the fragment, if there is one.
@@ -141,22 +148,14 @@ fn has_bad_escape(text: &str) -> bool {
 }
 
 fn join(parts: &UriParts<'_>, path: &str) -> String {
-    let mut out = String::new();
-    // Writing to a string cannot fail.
-    if let Some(scheme) = parts.scheme {
-        let _ = write!(out, "{scheme}:");
-    }
-    if let Some(authority) = parts.authority {
-        let _ = write!(out, "//{authority}");
-    }
-    out.push_str(path);
-    if let Some(query) = parts.query {
-        let _ = write!(out, "?{query}");
-    }
-    if let Some(fragment) = parts.fragment {
-        let _ = write!(out, "#{fragment}");
-    }
-    out
+    let [scheme, authority, query, fragment] = [
+        parts.scheme.map(|scheme| [scheme, ":"]),
+        parts.authority.map(|authority| ["//", authority]),
+        parts.query.map(|query| ["?", query]),
+        parts.fragment.map(|fragment| ["#", fragment]),
+    ]
+    .map(Option::unwrap_or_default);
+    [scheme, authority, [path, ""], query, fragment].as_flattened().concat()
 }
 
 /// Resolves the segments `.` and `..` of a path, so that `a/./b/../c` becomes `a/c`. A leading `..` stays.

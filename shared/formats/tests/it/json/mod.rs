@@ -3,6 +3,7 @@
 
 #![allow(clippy::unwrap_used, clippy::print_stdout, reason = "tests")]
 
+mod duplicates;
 mod limits;
 mod rows;
 mod tags;
