@@ -1,6 +1,7 @@
 //! Measures how deeply a schema text nests and about how many values it has, in one pass over its bytes before it is
 //! parsed.
 
+use crate::json_text::plain_length;
 use registrar_model::SchemaType;
 
 /// The nesting depth of a schema text and about how many values it has, measured without parsing it.
@@ -90,12 +91,14 @@ fn is_punctuation(byte: u8) -> bool {
 fn after_string(text: &[u8], start: usize) -> usize {
     let quote = text[start];
     let mut at = start + 1;
-    while let Some(skipped) = text.iter().skip(at).position(|&byte| byte == quote || byte == b'\\') {
-        at += skipped;
-        if text[at] == quote {
-            return at + 1;
+    while let Some(rest) = text.get(at..) {
+        // That search would pass over a single quote.
+        at += if quote == b'"' { plain_length(rest) } else { 0 };
+        match text.get(at) {
+            Some(&byte) if byte == quote => return at + 1,
+            Some(b'\\') => at += 2,
+            _ => at += 1,
         }
-        at += 2;
     }
     text.len()
 }

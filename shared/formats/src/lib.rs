@@ -77,6 +77,7 @@ mod input;
 pub mod json;
 mod json_tags;
 pub mod json_text;
+mod memory;
 mod message_template;
 mod name_tree;
 mod number;

@@ -2,6 +2,7 @@
 
 use registrar_model::{Reference, SchemaType};
 
+use crate::name_tree::NameTree;
 use crate::{NamedText, SchemaError, Strictness, TagEdit, TaggedEntity, avro, json, protobuf};
 
 /// A parsed schema. Cloning is cheap.
@@ -60,24 +61,6 @@ impl Schema {
         }
     }
 
-    /// Parses `text`, another version of this schema, as [`parse`] does with [`Strictness::Existing`]. `own` must be the
-    /// references with which this schema was parsed. A Protobuf import that both versions have is not parsed again.
-    ///
-    /// # Errors
-    /// Those of [`parse`].
-    #[doc(hidden)]
-    pub fn parse_other_version(
-        &self,
-        own: &[NamedText],
-        text: &str,
-        references: &[NamedText],
-    ) -> Result<Self, SchemaError> {
-        match self {
-            Self::Protobuf(schema) => schema.parse_sharing_imports(own, text, references).map(Self::Protobuf),
-            _ => parse(self.schema_type(), text, references, Strictness::Existing),
-        }
-    }
-
     /// The language of the schema.
     pub fn schema_type(&self) -> SchemaType {
         match self {
@@ -107,19 +90,32 @@ impl Schema {
         }
     }
 
-    /// Estimates the bytes of memory that the parsed schema takes after it has been compared. `source_bytes` is the
-    /// total length of its text and the texts of its references. Names and texts that the parsed form repeats are
-    /// counted, since they can be far longer than the source.
-    pub fn memory(&self, source_bytes: usize) -> usize {
-        /// The bytes of memory that a parsed schema of ordinary fields takes for each byte of its text.
-        const GROWTH: usize = 16;
-        let repeated = match self {
-            Self::Avro(schema) => schema.name_bytes(),
-            Self::Json(schema) => schema.model_bytes(),
-            // Nested values of options take the most.
-            Self::Protobuf(_) => 2 * GROWTH * source_bytes,
-        };
-        GROWTH * source_bytes + self.text().len() + 2 * repeated
+    /// Returns the bytes of memory that the parsed schema takes after it has been compared, with its references.
+    pub fn memory(&self) -> usize {
+        match self {
+            Self::Avro(schema) => schema.memory(),
+            Self::Json(schema) => schema.memory(),
+            Self::Protobuf(schema) => schema.memory(),
+        }
+    }
+
+    /// Returns this valid schema as [`parse`] would give it for its own [`text`](Self::text) with [`Strictness::Existing`].
+    /// Returns `None` if that may be another schema, as for a Protobuf descriptor.
+    #[doc(hidden)]
+    pub fn as_stored(&self) -> Option<Self> {
+        match self {
+            Self::Avro(schema) => schema.under(Strictness::Existing).map(Self::Avro),
+            Self::Json(_) => Some(self.clone()),
+            Self::Protobuf(schema) => schema.as_stored().map(Self::Protobuf),
+        }
+    }
+
+    pub(crate) fn name_tree(&self) -> Result<NameTree, SchemaError> {
+        match self {
+            Self::Avro(schema) => schema.name_tree(),
+            Self::Json(schema) => schema.name_tree(),
+            Self::Protobuf(schema) => Ok(schema.name_tree()),
+        }
     }
 
     /// Returns the normalized schema, whose [`text`](Self::text) is what `normalize=true` stores.

@@ -207,6 +207,9 @@ fn remove_duplicates(causes: &mut Vec<Cause>, is_refused_json: bool) {
 }
 
 pub(super) fn old_names(old: &AvroSchema, new: &AvroSchema) -> OldNames {
+    if !new.removes_from(old) {
+        return OldNames::new();
+    }
     let (Ok(old), Ok(new)) = (old.outline(), new.outline()) else { return OldNames::new() };
     guess_old_names(&old, &new)
 }

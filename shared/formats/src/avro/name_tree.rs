@@ -1,6 +1,7 @@
-//! Builds the [`NameTree`] of an Avro text, the tree of the names that it declares. The text is read as plain JSON, so
+//! Builds the [`NameTree`] of an Avro schema, the tree of the names that it declares. A text is read as plain JSON, so
 //! that its references are not needed.
 
+use super::model::{Graph, Props, SchemaKind};
 use crate::json_tags::{TAGS, texts};
 use crate::json_text::{Json, JsonSyntax, Value};
 use crate::name_tree::NameTree;
@@ -28,6 +29,25 @@ pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
         waiting.extend(below.into_iter().rev());
     }
     Ok(tree)
+}
+
+/// Returns the names of a parsed schema, with its types in no particular order.
+pub(super) fn of_graph(graph: &Graph) -> NameTree {
+    let tags = |props: &Props| props.iter().find(|(key, _)| key == TAGS).map(|(_, tags)| texts(tags.root()));
+    let mut tree = NameTree::default();
+    for node in graph.names.values().map(|&id| graph.node(id)) {
+        let Some(named) = node.kind.named() else { continue };
+        let space = named.name.space().map(|space| tree.add(None, None, space));
+        let record = tree.add(space, Some(EntityKind::Record), named.name.simple());
+        tree.describe(record, named.doc.as_deref(), tags(&node.props).unwrap_or_default());
+
+        let SchemaKind::Record(parsed) = &node.kind else { continue };
+        for field in &parsed.fields {
+            let at = tree.add(Some(record), Some(EntityKind::Field), &field.name);
+            tree.describe(at, field.doc.as_deref(), tags(&field.props).unwrap_or_default());
+        }
+    }
+    tree
 }
 
 /// Adds the type `value` to `tree` if it has a name. Returns its fields, branches, items or values, to be visited next.

@@ -12,6 +12,8 @@ use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
 use crate::extent::json_extent;
 use crate::json_text::{KeyOrder, MAX_DEPTH};
+use crate::memory::of_text;
+use crate::name_tree::NameTree;
 use crate::outline::Outline;
 use crate::{NamedText, SchemaError, Strictness, TagEdit, TaggedEntity, json_tags};
 
@@ -182,9 +184,27 @@ impl AvroSchema {
         compat::compare(self.side(), writer.side(), budget)
     }
 
-    /// Returns the total bytes of the full type names in the schema and its references, counted at every mention.
-    pub(crate) fn name_bytes(&self) -> usize {
-        self.inner.graph.name_bytes
+    /// Whether this schema lacks a named type that `old` uses, or a field of one.
+    pub(crate) fn removes_from(&self, old: &Self) -> bool {
+        super::removals::has_removal(old.side(), self.side())
+    }
+
+    /// Returns the tree of the names that the stored text declares.
+    pub(crate) fn name_tree(&self) -> Result<NameTree, SchemaError> {
+        // The graph does not say which of a reference's types the text repeats.
+        if self.inner.references.is_empty() {
+            Ok(super::name_tree::of_graph(&self.inner.graph))
+        } else {
+            super::name_tree::of(self.text())
+        }
+    }
+
+    /// Returns the bytes of memory that the parsed schema takes, with the texts of its references.
+    pub(crate) fn memory(&self) -> usize {
+        let Inner { graph, text, references, known, .. } = &*self.inner;
+        let texts = references.iter().flat_map(|one| [&one.name, &one.text]).chain(known).chain([text]);
+        let texts: usize = texts.map(|text| size_of::<String>() + of_text(text)).sum();
+        size_of::<Inner>() + super::memory::of(graph) + texts
     }
 
     pub(super) fn side(&self) -> compat::Side<'_> {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::subschemas::{Child, Place, SubschemaGraph, children};
 use super::text;
 use crate::json_tags::{TAGS, texts};
-use crate::json_text::Value;
+use crate::json_text::{Json, Value};
 use crate::name_tree::NameTree;
 use crate::{EntityKind, SchemaError};
 
@@ -34,8 +34,11 @@ enum Relation<'j> {
 /// Parses a JSON Schema, and returns the tree of its names with their descriptions and tags. Properties become fields.
 /// The root, definitions, and objects with a `title` become records.
 pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
-    let json = Arc::new(text::read(text)?);
-    let outlying = SubschemaGraph::of(&json)?.outlying()?;
+    of_document(&Arc::new(text::read(text)?))
+}
+
+pub(super) fn of_document(json: &Arc<Json>) -> Result<NameTree, SchemaError> {
+    let outlying = SubschemaGraph::of(json)?.outlying()?;
     let mut tree = NameTree::default();
     let root = add_record(&mut tree, None, member(json.root(), "title").unwrap_or_default(), "$".to_owned());
 

@@ -9,11 +9,13 @@
 //! characters, the limits of Confluent's JSON library.
 
 mod indent;
+mod plain;
 mod reader;
 mod tree;
 mod writer;
 
 pub use indent::indented;
+pub(crate) use plain::plain_length;
 pub use reader::{JsonError, JsonSyntax, MAX_DEPTH, MAX_NUMBER_LENGTH};
 pub use tree::{Json, JsonKind, Value};
 pub use writer::{KeyOrder, utf16_order, write, write_string};

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use super::plain::plain_length;
 use super::tree::{Child, Json, Node, Span};
 
 /// How deeply JSON arrays and objects may nest. It is the limit of Jackson, the JSON library that Confluent uses.
@@ -244,10 +245,7 @@ impl<'a> Reader<'a> {
                 Some(control @ 0..0x20) => {
                     return Err(self.error(&format!("unescaped control character U+{control:04X} in a string")));
                 }
-                Some(_) => {
-                    let rest = self.text.as_bytes()[self.position..].iter();
-                    self.position += rest.take_while(|byte| !matches!(byte, b'"' | b'\\' | 0..0x20)).count();
-                }
+                Some(_) => self.position += plain_length(&self.text.as_bytes()[self.position..]),
             }
         }
     }

@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use super::plain::plain_length;
 use super::tree::{JsonKind, Value};
 
 /// The order in which the members of JSON objects are printed.
@@ -108,16 +109,14 @@ fn write_number(text: &str, out: &mut String) {
 /// Appends `text` as a JSON string: `"`, `\` and U+0000 to U+001F are escaped, everything else is written raw.
 pub fn write_string(text: &str, out: &mut String) {
     out.push('"');
-    let mut plain = 0;
-    for (index, byte) in text.bytes().enumerate() {
-        if byte >= 0x20 && byte != b'"' && byte != b'\\' {
-            continue;
-        }
-        out.push_str(&text[plain..index]);
-        plain = index + 1;
+    let mut rest = text;
+    loop {
+        let (plain, special) = rest.split_at(plain_length(rest.as_bytes()));
+        out.push_str(plain);
+        let Some(&byte) = special.as_bytes().first() else { break };
         write_escape(byte, out);
+        rest = &special[1..];
     }
-    out.push_str(&text[plain..]);
     out.push('"');
 }
 

@@ -20,6 +20,7 @@ mod parsing;
 mod plainly_valid;
 mod pool;
 mod pool_caches;
+mod printed_order;
 mod printing;
 mod schema;
 mod shared_file;

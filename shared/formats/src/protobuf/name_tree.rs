@@ -1,7 +1,7 @@
 //! Builds the [`NameTree`] of a Protobuf file, the tree of the names that it declares. A stored text has no comments,
 //! so documentation is the `doc` of `confluent/meta.proto`.
 
-use super::model::{Field, Message, Type};
+use super::model::{Field, File, Message, Type};
 use super::option::Opt;
 use super::parsing::parse;
 use super::tags;
@@ -9,7 +9,10 @@ use crate::name_tree::NameTree;
 use crate::{EntityKind, SchemaError};
 
 pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
-    let file = parse::read(text)?;
+    parse::read(text).map(|file| of_file(&file))
+}
+
+pub(super) fn of_file(file: &File) -> NameTree {
     let mut tree = NameTree::default();
     let package = file.package.as_ref().map(|package| tree.add(None, None, package));
     let mut waiting: Vec<_> = file.types.iter().rev().map(|one| (package, one)).collect();
@@ -22,7 +25,7 @@ pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
         waiting.extend(one.nested().iter().rev().map(|inner| (Some(at), inner)));
     }
     add_fields(&mut tree, package, file.extends.items.iter().flat_map(|extend| &extend.fields));
-    Ok(tree)
+    tree
 }
 
 fn add_parts(tree: &mut NameTree, at: usize, message: &Message) {

@@ -23,7 +23,7 @@ use super::parsing::names::Origin;
 use super::parsing::{editions, size};
 use super::printing::option_dots::NearbyNames;
 use super::printing::{normalize, respelling, text, without_extensions};
-use super::{built_in, memory, plainly_valid, tags, type_name};
+use super::{built_in, memory, plainly_valid, printed_order, tags, type_name};
 use crate::budget::{Budget, Exceeded};
 use crate::name_tree::NameTree;
 use crate::outline::Outline;
@@ -177,9 +177,15 @@ impl ProtobufSchema {
         ProtobufFile(Arc::clone(&self.inner.file))
     }
 
-    /// Whether the schema was parsed from a `.proto` text, and its own text is the print of that.
-    pub(crate) fn is_printed_text(&self) -> bool {
-        self.inner.is_printed_file && self.inner.file.source == FileSource::Text
+    /// Returns this valid schema as parsing its own text would give it, or `None` unless it comes from a `.proto` text.
+    pub(crate) fn as_stored(&self) -> Option<Self> {
+        let Inner { file, text, is_printed_file, references, .. } = &*self.inner;
+        if !is_printed_file || file.source != FileSource::Text {
+            return None;
+        }
+        let Some(file) = printed_order::reordered(file) else { return Some(self.clone()) };
+        let inner = Inner::new(SharedFile::from_source(file, FileSource::Text), text.clone(), Arc::clone(references));
+        Some(Self { inner: Arc::new(Inner { is_printed_file: true, ..inner }), targets: Arc::clone(&self.targets) })
     }
 
     pub(crate) fn name_tree(&self) -> NameTree {

@@ -40,7 +40,7 @@ impl SharedFile {
         Self::from_source(file, FileSource::Derived)
     }
 
-    fn from_source(file: File, source: FileSource) -> Arc<Self> {
+    pub(super) fn from_source(file: File, source: FileSource) -> Arc<Self> {
         Arc::new(Self { file, source, name_bytes: OnceLock::new(), has_scalar_namesake: OnceLock::new() })
     }
 

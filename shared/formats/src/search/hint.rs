@@ -4,14 +4,16 @@
 //! A token is a word, or a whole name with its kind; each also counts with its first three letters, for prefixes. Hints
 //! are stored, so a change of tokens or hashes needs another [`FORMAT`]. A hint of another format rules nothing out.
 
-use std::collections::BTreeSet;
+use std::collections::HashSet;
 
+use foldhash::fast::RandomState;
 use registrar_model::SchemaContent;
 
 use super::searched::{name_tree, owners, tags_by_path};
 use super::terms::{SearchTerms, Term, TermKind};
 use super::words::words;
-use crate::EntityKind;
+use crate::name_tree::NameTree;
+use crate::{EntityKind, Schema, SchemaError};
 
 /// The largest size of a search hint, which is a Bloom filter of a schema's words. With its key, a hint of this size
 /// still costs only one DynamoDB write unit.
@@ -29,7 +31,17 @@ const PREFIX_LETTERS: usize = 3;
 /// Builds the search hint of a schema: a Bloom filter of its names, words, tags and owners. The hint is empty, and
 /// rules nothing out, if the schema has too many tokens or cannot be read.
 pub fn hint_of(content: &SchemaContent) -> Vec<u8> {
-    let Some(tokens) = tokens_of(content) else { return Vec::new() };
+    filter_of(content, name_tree(content))
+}
+
+/// Builds the same hint as [`hint_of`] from `schema`, the parsed text of `content`.
+#[doc(hidden)]
+pub fn hint_of_parsed(content: &SchemaContent, schema: &Schema) -> Vec<u8> {
+    filter_of(content, schema.name_tree())
+}
+
+fn filter_of(content: &SchemaContent, tree: Result<NameTree, SchemaError>) -> Vec<u8> {
+    let Some(tokens) = tree.ok().and_then(|tree| tokens_of(content, &tree)) else { return Vec::new() };
     let length = (tokens.len() * BITS_PER_TOKEN).div_ceil(8).clamp(MIN_FILTER_BYTES, MAX_HINT_BYTES - 1);
     let mut hint = vec![0; 1 + length];
     hint[0] = FORMAT;
@@ -39,17 +51,17 @@ pub fn hint_of(content: &SchemaContent) -> Vec<u8> {
     hint
 }
 
-fn tokens_of(content: &SchemaContent) -> Option<BTreeSet<u64>> {
-    let tree = name_tree(content).ok()?;
-    let mut tokens = BTreeSet::new();
+fn tokens_of(content: &SchemaContent, tree: &NameTree) -> Option<HashSet<u64, RandomState>> {
+    let mut tokens = HashSet::default();
     let mut add = |kind: TermKind, text: &str| {
-        let whole = (kind != TermKind::Word).then_some((kind, text));
-        for (kind, text) in whole.into_iter().chain(words(text).map(|word| (TermKind::Word, word))) {
-            let letters = || text.chars().flat_map(char::to_lowercase);
-            tokens.extend([token(kind, letters()), token(kind, letters().take(PREFIX_LETTERS))]);
+        if kind != TermKind::Word {
+            tokens.extend(token_and_prefix(kind, text));
+        }
+        for word in words(text) {
+            tokens.extend(token_and_prefix(TermKind::Word, word));
             (tokens.len() <= MAX_TOKENS).then_some(())?;
         }
-        Some(())
+        (tokens.len() <= MAX_TOKENS).then_some(())
     };
     owners(content).try_for_each(|owner| add(TermKind::Owner, owner))?;
     tags_by_path(content).try_for_each(|(_, tag)| add(TermKind::Tag, tag))?;
@@ -63,6 +75,20 @@ fn tokens_of(content: &SchemaContent) -> Option<BTreeSet<u64>> {
         node.docs.iter().try_for_each(|doc| add(TermKind::Word, doc))?;
     }
     Some(tokens)
+}
+
+/// Returns the token of `text` in lower case, and that of its first letters.
+fn token_and_prefix(kind: TermKind, text: &str) -> [u64; 2] {
+    fn both(kind: TermKind, letters: impl Iterator<Item = char> + Clone) -> [u64; 2] {
+        [token(kind, letters.clone().take(PREFIX_LETTERS)), token(kind, letters)]
+    }
+
+    // Unicode's lower case takes several times as long.
+    if text.is_ascii() {
+        both(kind, text.bytes().map(|byte| char::from(byte.to_ascii_lowercase())))
+    } else {
+        both(kind, text.chars().flat_map(char::to_lowercase))
+    }
 }
 
 /// Hashes a word or name together with its kind of search term, by FNV-1a, for the Bloom filter.

@@ -25,7 +25,7 @@ mod searched;
 mod terms;
 mod words;
 
-pub use hint::{MAX_HINT_BYTES, hint_of};
+pub use hint::{MAX_HINT_BYTES, hint_of, hint_of_parsed};
 pub use imports::ImportedNames;
 pub use matching::{MatchedEntity, Matches, Surroundings};
 pub(crate) use path_pattern::PathProgress;

@@ -13,7 +13,12 @@ pub(super) fn runs(text: &str) -> impl Iterator<Item = &str> {
 
 /// Returns the words of a text: each run of letters and digits, followed by its parts if it is in camel case.
 pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
-    runs(text).flat_map(|run| std::iter::once(run).chain(parts(run).filter(move |part| part.len() < run.len())))
+    runs(text).flat_map(|run| {
+        // Most words of documentation have no capital letter after their first.
+        let may_have_parts = run.bytes().skip(1).any(|byte| !byte.is_ascii_lowercase());
+        let parts = parts(if may_have_parts { run } else { "" });
+        std::iter::once(run).chain(parts.filter(move |part| part.len() < run.len()))
+    })
 }
 
 /// Splits a word in camel case into its parts, such as `order` and `Id` for `orderId`.

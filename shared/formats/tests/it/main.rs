@@ -2,6 +2,7 @@
 
 mod avro;
 mod budget;
+mod cached;
 mod change_scope;
 mod fuzz_corpus;
 mod json;

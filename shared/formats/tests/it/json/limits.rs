@@ -375,7 +375,7 @@ fn targets_that_contain_each_other_do_not_multiply_the_memory() {
         let [few, many] = [5, 50].map(|levels| {
             let references: Vec<_> = (0..levels).map(reference).collect();
             let text = json!({"definitions": {"t": tower}, "anyOf": references}).to_string();
-            parse(SchemaType::Json, &text, &[], Strictness::New).unwrap().memory(text.len())
+            parse(SchemaType::Json, &text, &[], Strictness::New).unwrap().memory()
         });
         assert!(many < 2 * few, "{many} bytes against {few}");
     }
