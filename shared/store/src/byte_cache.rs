@@ -1,7 +1,7 @@
 //! A cache that is bounded in bytes.
 
 use quick_cache::sync::Cache;
-use quick_cache::{Equivalent, Weighter};
+use quick_cache::{Equivalent, OptionsBuilder, Weighter};
 use std::fmt;
 use std::hash::Hash;
 
@@ -36,6 +36,15 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
     /// values: it splits the cache into shards for the threads, and a value must fit into one shard.
     pub fn of_large_values(bytes: usize) -> Self {
         Self((bytes > 0).then(|| Cache::with_weighter(FEW, bytes as u64, ByBytes)))
+    }
+
+    /// Creates a cache for many values, of which one may take most of its bytes. Unlike [`ByteCache::of_large_values`],
+    /// it remembers enough evicted keys to admit a value that is read only now and then.
+    pub fn of_mixed_values(bytes: usize) -> Self {
+        let mut options = OptionsBuilder::new();
+        options.shards(1).estimated_items_capacity(bytes.div_ceil(4 * USUAL_BYTES)).weight_capacity(bytes as u64);
+        let options = options.build().ok().filter(|_| bytes > 0);
+        Self(options.map(|options| Cache::with_options(options, ByBytes, Default::default(), Default::default())))
     }
 
     /// Returns a clone of the key's value, or `None` if the cache does not have it.

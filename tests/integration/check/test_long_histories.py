@@ -98,7 +98,10 @@ def test_a_long_avro_text_gets_the_verdict_of_a_short_one(online, level):
             for schema in (older, new | {"doc": "the latest"}):
                 store(registry, name, {"schema": json.dumps(schema)})
             registry.do("PUT", f"/config/{name}", {"compatibility": level})
-            answer = registry.do("POST", f"/compatibility/subjects/{name}/versions?verbose=true", {"schema": json.dumps(new)})
+            # The second text is another request, and meets what the first has left in the schema cache.
+            answer, again = (registry.do("POST", f"/compatibility/subjects/{name}/versions?verbose=true", {"schema": text})
+                             for text in (json.dumps(new), json.dumps(new, indent=1)))
+            assert answer == again
             verdicts.setdefault(subject, []).append((answer["is_compatible"], len(answer["messages"])))
     assert verdicts["long"] == verdicts["short"] and {is_compatible for is_compatible, _ in verdicts["long"]} == {True, False}
 

@@ -6,10 +6,10 @@ use super::selection::availability_of;
 use crate::protocol::EffectiveConfig;
 use crate::reading::{ContentReader, no_content};
 use crate::schema::{Candidate, LazySchema, ReferenceCache, UnparsedSchema};
-use crate::{LIGHT_BYTES, MODERATE_BYTES, Registry, RegistryError};
+use crate::{MODERATE_BYTES, Registry, RegistryError};
 use registrar_formats::succession::{Reach, reserved_fields};
-use registrar_formats::{Budget, Strictness, avro, parse, protobuf};
-use registrar_model::{Level, SchemaContent, SchemaType, Subject, Version};
+use registrar_formats::{Budget, protobuf};
+use registrar_model::{Level, SchemaType, Subject, Version};
 use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 use registrar_store::VersionRow;
 
@@ -83,7 +83,11 @@ impl Registry {
         let budget = Budget::new(self.settings.max_check_steps);
         let mut progress =
             CheckProgress { budget, references: candidate.references.take(), latest: None, previous: None };
-        let mut reader = ContentReader::for_history(subject.context(), &deciding);
+        let context = subject.context();
+        let is_avro = candidate.content.schema_type == SchemaType::Avro;
+        let mut reader = ContentReader::for_search();
+        let is_unknown = |row: &&VersionRow| !is_avro || self.schemas.essentials.get(&row.hash).is_none();
+        reader.expect(deciding.iter().filter(is_unknown).map(|row| (context, row)));
 
         for at in 0..deciding.len() {
             // Many checks end at the latest version, so the imports of the others are read only after it.
@@ -91,8 +95,22 @@ impl Registry {
                 progress.references.read_ahead(&self.store, &deciding[at..]).await?;
             }
             let row = &mut deciding[at];
-            reader.fill(&self.store, subject.context(), row).await?;
 
+            // Only the latest version is parsed whole in any case, for the search for data loss.
+            if is_avro
+                && progress.latest.is_some()
+                && let Some(essentials) = Box::pin(self.essentials_of(context, row, &mut reader)).await?
+            {
+                let CheckProgress { budget, references, .. } = &mut progress;
+                let rules = self.comparison_rules(config);
+                let passes = self.is_essentially_compatible(context, candidate, &essentials, rules, references, budget);
+                if Box::pin(passes).await? {
+                    row.content = None;
+                    continue;
+                }
+            }
+
+            reader.fill(&self.store, context, row).await?;
             let conflict = self.check_earlier_version(subject, candidate, row, config, &mut progress).await?;
             if !conflict.messages.is_empty() {
                 return Ok(Conflict { latest: progress.latest, ..conflict });
@@ -134,12 +152,6 @@ impl Registry {
                 self.stored_with(subject.context(), content, &mut progress.references).await?
             };
 
-        // Only the latest version is parsed whole in any case, for the search for data loss.
-        if progress.latest.is_some()
-            && self.is_essentially_compatible(candidate, &stored, config, &mut progress.budget)?
-        {
-            return Ok(Conflict::default());
-        }
         let neighbour = previous.map(|previous| previous.form);
         let conflict = self.compare_unless_cached(candidate, &stored, neighbour, row.version, config, progress).await?;
 
@@ -155,35 +167,6 @@ impl Registry {
             progress.previous = Some(compared.clone());
         }
         Ok(Conflict { compared: Some(compared), ..conflict.shown_if(|| stored.is_readable) })
-    }
-
-    /// Returns whether a long Avro version is compatible, judging by its text without documentation and custom
-    /// properties. If not, the caller compares the whole version, whose text the messages quote.
-    fn is_essentially_compatible(
-        &self,
-        candidate: &Candidate,
-        stored: &UnparsedSchema<'_>,
-        config: &EffectiveConfig,
-        budget: &mut Budget,
-    ) -> Result<bool, RegistryError> {
-        let SchemaContent { schema_type, text, .. } = stored.form.content();
-        if *schema_type != SchemaType::Avro || text.len() <= LIGHT_BYTES.max(self.settings.long_work_bytes) {
-            return Ok(false);
-        }
-        let Some(essentials) = avro::essentials(text) else { return Ok(false) };
-        let Ok(old) = parse(SchemaType::Avro, &essentials, stored.form.referenced(), Strictness::Existing) else {
-            return Ok(false);
-        };
-
-        // A check ends at its first conflict, so only one version is read twice, and that costs no steps.
-        let mut left = *budget;
-        left.spend_copying(text.len() - essentials.len().min(text.len()))?;
-        left.spend_reading(stored.form.bytes() - text.len() + essentials.len().min(text.len()))?;
-        let is_compatible = self.comparison_rules(config).finds_compatible(&mut left, candidate.schema()?, &old)?;
-        if is_compatible {
-            *budget = left;
-        }
-        Ok(is_compatible)
     }
 
     fn comparison_rules(&self, config: &EffectiveConfig) -> ComparisonRules {
@@ -224,7 +207,10 @@ impl Registry {
 
         let old_schema = stored.schema_beside(beside)?.with_references(&old_content.references);
         drop(neighbour);
-        let new_schema = candidate.schema_to_compare()?.with_references(&candidate.content.references);
+        if latest.is_none() {
+            stored.form.keep_tree();
+        }
+        let new_schema = candidate.schema()?.clone().with_references(&candidate.content.references);
         let rules = self.comparison_rules(config);
         let compare_within = |budget: &mut Budget| {
             rules.compare(budget, &new_schema, &old_schema, latest.as_deref(), old_version, &old_content.text)

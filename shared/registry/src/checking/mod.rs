@@ -3,6 +3,7 @@
 mod check;
 mod compare;
 mod conflicts;
+mod essentials;
 mod harmless;
 mod later_versions;
 mod misreading;

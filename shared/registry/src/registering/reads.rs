@@ -54,6 +54,9 @@ impl Registry {
         if let Some(mut row) = reads.latest.take() {
             self.fill_content(registration.state.subject.context(), &mut row).await?;
             latest = row.content;
+            if let Some(compared) = reads.earlier_versions.last_mut().filter(|compared| compared.hash == row.hash) {
+                compared.content.clone_from(&latest);
+            }
         }
 
         if inherits {

@@ -305,6 +305,7 @@ impl Registry {
         }
 
         let id = Box::pin(self.commit_registration(&registration, reads)).await?;
+        registration.keep_as_latest();
         if let Some(report) = &losses {
             record_losses(&registration.state.subject, registration.version, report);
         }

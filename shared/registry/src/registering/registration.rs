@@ -9,7 +9,7 @@ use crate::{
     DeniedOperation, InvalidSchema, Limit, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest,
 };
 use registrar_formats::Strictness;
-use registrar_model::{SchemaContent, SchemaId, Sha256Hash, Version};
+use registrar_model::{Level, SchemaContent, SchemaId, Sha256Hash, Version};
 use registrar_store::{Lookup, ReferenceTarget};
 
 /// The most subjects that one schema may refer to with version −1. Its transaction needs a condition for each of them.
@@ -117,6 +117,13 @@ impl Registration<'_> {
                 Err(self.incoming.unparsable(format!("Version {} cannot refer to itself", own.target.version)))
             }
             None => Ok(()),
+        }
+    }
+
+    /// Caches the parsed schema after its commit, if the subject's next version will be compared with it.
+    pub(super) fn keep_as_latest(&self) {
+        if self.compares && self.config.level != Level::None {
+            self.candidate.keep_as_latest(self.latest.as_ref().filter(|_| !self.config.compares_all()));
         }
     }
 

@@ -2,9 +2,11 @@
 //! (rest-api.md §6.1 C4c, C4d). Metadata or rules that the request omits come from the latest live version, and the
 //! configuration adds defaults and overrides.
 
-use super::cache::{Canonical, LazySchema};
+use super::cache::Canonical;
+use super::lazy_schema::LazySchema;
 use super::reference_cache::SharedReferences;
 use crate::{Registered, RegistryError};
+use registrar_formats::search::{hint_of, hint_of_parsed};
 use registrar_formats::{Schema, SchemaError, content_hash, equality_hash, guid};
 use registrar_model::{
     Config, DatedState, Metadata, MetadataDiscriminator, Reference, RuleSet, SchemaContent, SchemaId, SchemaType,
@@ -106,9 +108,18 @@ impl Candidate {
         self.form.tree().map_err(|error| parsed_before(&error))
     }
 
-    /// Returns the parsed schema, and caches it for further comparisons unless its text is long or new to the process.
-    pub(crate) fn schema_to_compare(&self) -> Result<Schema, RegistryError> {
-        self.form.tree_to_compare().map_err(|error| parsed_before(&error))
+    /// Builds the search hint of a validated schema, from its parsed form if that stands for the stored text.
+    pub(crate) fn search_hint(&self) -> Vec<u8> {
+        match self.form.tree_as_stored(&self.content.text) {
+            Some(schema) => hint_of_parsed(&self.content, &schema),
+            None => hint_of(&self.content),
+        }
+    }
+
+    /// Caches the parsed schema, which has become the latest version, for the next check. `superseded` is a version
+    /// that no check will compare any more.
+    pub(crate) fn keep_as_latest(&self, superseded: Option<&SchemaContent>) {
+        self.form.keep_as_stored(&self.content.text, superseded);
     }
 
     /// Builds the response to a registration of this schema under `id` and `version`. Its `is_new` is false.

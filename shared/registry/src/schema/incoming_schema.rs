@@ -1,7 +1,7 @@
 //! `IncomingSchema`, a request's schema with its references resolved but not yet parsed, and the checks of its size.
 
-use super::cache::{LazySchema, Source};
 use super::candidate::Candidate;
+use super::lazy_schema::{LazySchema, Source};
 use super::references::ResolvedReferences;
 use crate::error::RequestExcerpt;
 use crate::{InvalidSchema, Limit, Registry, RegistryError, SchemaRequest};

@@ -1,7 +1,7 @@
 //! Loads the references of a stored schema, and parses it on demand.
 
-use super::cache::{LazySchema, Source};
 use super::incoming_schema::unparsable;
+use super::lazy_schema::{LazySchema, Source};
 use super::reference_cache::ReferenceCache;
 use crate::error::RequestExcerpt;
 use crate::{Forbidden, Registry, RegistryError};
@@ -44,7 +44,7 @@ impl Registry {
             self.admit(cache.content_bytes()).await;
         }
         self.admit_content(content, texts.iter().map(|other| other.text.len()).sum::<usize>()).await;
-        let source = Source::new(content.clone(), texts.into(), Arc::clone(&self.schemas));
+        let source = Source::of_stored(content.clone(), texts.into(), Arc::clone(&self.schemas));
         Ok(UnparsedSchema { is_readable, context, content, form: LazySchema::new(&source, Strictness::Existing) })
     }
 }
@@ -65,7 +65,7 @@ impl<'a> UnparsedSchema<'a> {
 impl LazySchema {
     /// Returns the parsed schema without storing it in `self`, so that holding many of these takes little memory.
     pub(crate) fn detached_schema(&self) -> Result<Schema, SchemaError> {
-        self.clone().tree_to_compare()
+        self.clone().stored_tree()
     }
 }
 
@@ -92,7 +92,7 @@ impl UnparsedSchema<'_> {
 
     /// The parsed schema.
     pub(crate) fn schema(&self) -> Result<Schema, RegistryError> {
-        self.form.tree_to_compare().map_err(|error| broken(self.context, self.content, error.to_string()))
+        self.form.stored_tree().map_err(|error| broken(self.context, self.content, error.to_string()))
     }
 }
 

@@ -90,4 +90,8 @@ async fn growing_schemas(bench: &mut Bench) {
     let row = ("transitive check, 24 versions of 500 KB below small ones", budget(6, 3_500.0, 0.0));
     assert!(check(bench, row, "large", request(record_of(100, 99))).await.is_compatible);
     assert_eq!(bench.rows.last().unwrap().usage.rounds, 6, "9 MB of compressed schemas are not held at once");
+
+    // Only the small versions are read again, because the essentials of the others are cached.
+    let row = ("the next transitive check of them", budget(4, 150.0, 0.0));
+    assert!(check(bench, row, "large", request(record_of(100, 98))).await.is_compatible);
 }
