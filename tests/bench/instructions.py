@@ -23,7 +23,8 @@ from speed import rows
 BASELINE = Path(__file__).with_suffix(".json")
 READS = {"floor": rows.FLOOR, **{row: rows.READS[row] for row in ("by-id", "latest", "already-there", "check")}}
 TITLES = rows.TITLES | {"check-imports": "check, 13 imports", "check-history": "check, 40 versions", "check-preset": "check under the preset",
-                        "check-avro-history": "check, 40 Avro versions"}
+                        "check-avro-history": "check, 40 Avro versions", "check-new": "new text, logical type",
+                        "check-new-plain": "new text, plain types"}
 BATCHES, SUBJECTS, READS_OF_SUBJECT = 3, 20, 5
 TOLERANCE, TOLERANCE_OF_OTHER_COMPILER = 1.15, 1.3
 
@@ -79,8 +80,18 @@ def send_all(counter):
         counter.send(request, keys)
         counter.count(row, request, [keys * READS_OF_SUBJECT] * BATCHES)
     counter.count("new-subject", rows.NEW_SUBJECT, later)
+    check_new_texts(counter, first, names)
     check_avro_history(counter, names)
     check_service_api(counter, names)
+
+
+def check_new_texts(counter, subjects, names):
+    """Counts small checks whose response no cache has, with a logical type, which the `subjects` have, and without one."""
+    plain = list(itertools.islice(names, SUBJECTS))
+    counter.send(rows.NEW_PLAIN_SUBJECT, plain)
+    for row, request, keys in ("check-new", rows.NEW_CHECK, subjects), ("check-new-plain", rows.NEW_PLAIN_CHECK, plain):
+        counter.send(request, rows.with_new_texts(keys * 2, names))
+        counter.count(row, request, [rows.with_new_texts(keys, names) for _ in range(BATCHES)])
 
 
 def check_avro_history(counter, names):

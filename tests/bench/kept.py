@@ -16,7 +16,7 @@ from pathlib import Path
 
 from access.callers import CONNECTIONS, UNREACHED_LIMIT, Caller, compare, fill, new_key, start
 from speed import rows
-from speed.sample import generator, sample
+from speed.sample import drawn, generator, sample
 
 from bench import machine
 from serve.counting_proxy import counting
@@ -28,6 +28,8 @@ MADE_UP_AWS = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AW
 READS = {name: rows.READS[name] for name in ("by-id", "latest")}
 # moto takes long for each registration.
 SUBJECTS_IN_A_TABLE = 32
+# The requests of a sample of lists, and of a sample over moto.
+LISTS, REQUESTS_TO_A_TABLE = 200, 2_000
 # Longer than an epoch takes to settle.
 SETTLING_SECONDS = 2.1
 # Allows for the noise of two short samples.
@@ -37,8 +39,8 @@ AS_FAST = 1.05
 Row = tuple[str, float | None, float | None, float, float]
 
 
-def cpu(caller: Caller, request: rows.Request, keys: list[str], seconds: float, connections: int = CONNECTIONS) -> Callable[[], float]:
-    return lambda: float(sample(caller, request, keys, "random", connections, seconds)["cpu_us"])
+def cpu(caller: Caller, request: rows.Request, keys: list[str], count: int, connections: int = CONNECTIONS) -> Callable[[], float]:
+    return lambda: float(sample(caller, request, drawn(keys, count), "once", connections)["cpu_us"])
 
 
 def warm(caller: Caller, keys: list[str]) -> None:
@@ -66,10 +68,11 @@ def local(options: argparse.Namespace, cleanup: contextlib.ExitStack, with_key: 
     caller, label = start(cleanup, "data").sending(headers), ", API key" if with_key else ""
     keys = fill(caller, options.subjects)
     bare = bare_server(cleanup, caller, keys)
+    warm(caller, keys)
     for name, request in READS.items():
-        found = compare(cpu(caller, request, keys, options.seconds), cpu(bare, request, keys, options.seconds), options.repeats)
+        found = compare(cpu(caller, request, keys, options.requests), cpu(bare, request, keys, options.requests), options.repeats)
         yield f"{rows.TITLES[name]}{label}, × bare hyper", found.cost, found.base, found.ratio, 1.7 if with_key else 1.4
-    listed = statistics.median(cpu(caller, rows.LIST, keys, options.seconds, 1)() for _ in range(options.repeats + 1))
+    listed = statistics.median(cpu(caller, rows.LIST, keys, LISTS, 1)() for _ in range(options.repeats + 1))
     yield f"list of {len(keys):,} subjects{label}, CPU ms", listed, None, listed / 1_000, 2
 
 
@@ -95,12 +98,12 @@ def table(options: argparse.Namespace, cleanup: contextlib.ExitStack) -> Iterato
     keys = [f"{name} {rows.NEW_SUBJECT.send(client, name).json['id']}" for name in itertools.islice(rows.names(), SUBJECTS_IN_A_TABLE)]
     time.sleep(SETTLING_SECONDS)
     warm(caller, keys)
-    seconds = 5 * options.seconds
     for name, request in READS.items():
         proxy.calls.clear()
-        requests = sample(caller, request, keys, "random", CONNECTIONS, seconds)["requests"]
+        requests = sample(caller, request, drawn(keys, REQUESTS_TO_A_TABLE), "once", CONNECTIONS)["requests"]
         yield f"--table: {rows.TITLES[name]}, calls a request", None, None, len(proxy.calls) / requests, 0.1
-    found = compare(cpu(caller, READS["by-id"], keys, seconds), cpu(caller, rows.FLOOR, keys, options.seconds), options.repeats)
+    by_id = cpu(caller, READS["by-id"], keys, REQUESTS_TO_A_TABLE)
+    found = compare(by_id, cpu(caller, rows.FLOOR, keys, options.requests), options.repeats)
     yield "--table: schema by id, × GET /", found.cost, found.base, found.ratio, 3
 
 
@@ -117,7 +120,7 @@ def main() -> None:
     parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="run only these parts")
     parser.add_argument("--before", metavar="BIN", type=os.path.abspath, help="compare new schemas with this older program")
     parser.add_argument("--repeats", type=int, default=9, help="samples for a median; default 9")
-    parser.add_argument("--seconds", type=float, default=0.3, help="length of a sample; default 0.3")
+    parser.add_argument("--requests", type=int, default=20_000, help="requests of a sample; default 20,000")
     parser.add_argument("--subjects", type=int, default=10_000, help="the working set; default 10,000")
     options = parser.parse_args()
     # Both programs are found before a part changes the working folder.
@@ -125,7 +128,7 @@ def main() -> None:
     generator()
     target = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
     target.mkdir(exist_ok=True)
-    print(f"{machine()}. Medians of {options.repeats} samples, {CONNECTIONS} connections.\n")
+    print(f"{machine()}. Medians of {options.repeats} samples, {CONNECTIONS} connections, a warm cache for all reads.\n")
     print("| | CPU µs | base, CPU µs | figure | at most | |\n|---|---:|---:|---:|---:|---|")
     for part in options.only:
         with tempfile.TemporaryDirectory(dir=target) as work, contextlib.chdir(work), contextlib.ExitStack() as cleanup:

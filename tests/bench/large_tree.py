@@ -2,6 +2,7 @@
 import argparse
 import json
 import os
+import resource
 import shutil
 import subprocess
 import sys
@@ -16,13 +17,13 @@ GOOGLEAPIS = SHARED / "real/googleapis"
 
 
 def seconds(folder: Path, program: str, words: str, status: int = 0) -> float:
-    before = os.times()
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
     done = subprocess.run([program, *words.split()], cwd=folder, env={"PATH": os.environ["PATH"], "HOME": str(Path.home())},
                           stdout=subprocess.DEVNULL)
     if done.returncode != status:
         sys.exit(f"{words} has ended with {done.returncode}")
-    after = os.times()
-    return after.children_user + after.children_system - before.children_user - before.children_system
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
 def commit(folder: Path) -> None:

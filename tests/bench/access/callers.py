@@ -7,11 +7,11 @@ from serve.access.workplace import ANY, registrar
 from serve.process import Serve
 from speed import rows
 from speed.report import shown
-from speed.sample import sample
+from speed.sample import drawn, sample
 
 CONNECTIONS = 64
 SUBJECTS = 1000
-SECONDS = 0.15
+REQUESTS = 5000
 # The limit is never reached, and its counter still runs.
 UNREACHED_LIMIT = {"REGISTRAR_REQUESTS_PER_SECOND": "1000000"}
 
@@ -40,17 +40,17 @@ def new_key(folder, *roles):
     return made.stdout.strip()
 
 
-def fill(caller, count=SUBJECTS):
+def fill(caller, count=SUBJECTS, request=rows.NEW_SUBJECT):
     """Registers subjects, and returns the name and the schema id of each, as the load generator takes them."""
     found = []
-    sample(caller, rows.NEW_SUBJECT, list(itertools.islice(rows.names(), count)), "printed", CONNECTIONS,
+    sample(caller, request, list(itertools.islice(rows.names(), count)), "printed", CONNECTIONS,
            on_answer=lambda name, answer: found.append("%s %d" % (name, answer["id"])))
     return found
 
 
 def reading(caller, subjects, row="latest"):
     """Returns a function that takes a sample, in µs for a request."""
-    return lambda: sample(caller, rows.READS[row], subjects, "random", CONNECTIONS, SECONDS)["cpu_us"]
+    return lambda: sample(caller, rows.READS[row], drawn(subjects, REQUESTS), "once", CONNECTIONS)["cpu_us"]
 
 
 class Comparison(NamedTuple):

@@ -3,13 +3,16 @@ import sqlite3
 
 from speed import rows, sets, targets
 
-COLUMNS = {"per_second": "requests/s", "p50_ms": "p50 ms", "p99_ms": "p99 ms", "cpu_us": "CPU µs", "floor_us": "floor µs",
+COLUMNS = {"cache": "cache", "requests": "sample",
+           "per_second": "requests/s", "p50_ms": "p50 ms", "p99_ms": "p99 ms", "cpu_us": "CPU µs", "floor_us": "floor µs",
            "ratio": "× floor", "cold_trips": "trips, cold", "warm_trips": "trips, warm"}
 
 
 def shown(figure):
     if figure is None:
         return "–"
+    if isinstance(figure, str):
+        return figure
     if isinstance(figure, (tuple, list)):
         return "%d (%d)" % tuple(figure)
     return "{:,.{}f}".format(figure, 0 if figure >= 100 else 1 if figure >= 10 else 2 if figure >= 0.1 else 3)
@@ -26,7 +29,7 @@ def table(title, heads, lines):
 
 def heading(results):
     lines = ["%(machine)s. File system %(file_system)s; a sync takes %(sync_ms).2f ms. A schema has %(schema_bytes)d bytes." % results,
-             "Medians of %(repeats)d samples of %(sample_seconds)g s. The run took %(seconds).0f s." % results]
+             "Medians of %(repeats)d samples, whose requests the column `sample` counts. The run took %(seconds).0f s." % results]
     if "before" in results["servers"]:
         lines.append("Two figures in a cell are before → after.")
     if "url" in results["servers"]:

@@ -15,12 +15,15 @@ FIELDS = [
     {"name": "note", "type": ["null", "string"], "default": None},
 ]
 ADDED = {"name": "added_^0^", "type": ["null", "string"], "default": None}
+PLAIN_FIELDS = [{**field, "type": "long"} if "logicalType" in field["type"] else field for field in FIELDS]
+# With a key of `with_new_texts`, this field makes a text that no earlier request has had.
+NEW_FIELD = {**ADDED, "name": "added_^1^"}
 SUBJECT = "/subjects/bench-^0^-value"
 COMPATIBLE = '"is_compatible":true'
 
 
-def record(name, *added):
-    schema = {"type": "record", "name": name, "namespace": "com.example", "fields": [*FIELDS, *added]}
+def record(name, *added, fields=FIELDS):
+    schema = {"type": "record", "name": name, "namespace": "com.example", "fields": [*fields, *added]}
     return json.dumps(schema, separators=(",", ":"))
 
 
@@ -31,6 +34,11 @@ def filled(template, key):
 def names(first=0):
     """Returns distinct names without an end. They are scattered, because a B-tree inserts ascending keys more cheaply."""
     return ("%08x" % (number * 2654435761 % 2**32) for number in itertools.count(first))
+
+
+def with_new_texts(keys, fresh_names):
+    """Returns keys for checks of new texts: the name of each key's subject, and a fresh name."""
+    return ["%s %s" % (key.split()[0], name) for key, name in zip(keys, fresh_names)]
 
 
 class Request(NamedTuple):
@@ -66,13 +74,17 @@ READS = {
     "already-there": Request(SUBJECT + "/versions", '"id":^1^', SCHEMA),
     "check": Request("/compatibility" + SUBJECT + "/versions/latest", COMPATIBLE, record(NAME, ADDED)),
 }
+NEW_CHECK = READS["check"]._replace(schema=record(NAME, NEW_FIELD))
+# The same requests without a logical type, which makes registrar search for misread values.
+NEW_PLAIN_SUBJECT = NEW_SUBJECT._replace(schema=record(NAME, fields=PLAIN_FIELDS))
+NEW_PLAIN_CHECK = NEW_CHECK._replace(schema=record(NAME, NEW_FIELD, fields=PLAIN_FIELDS))
 # The rows that add versions to one subject, with the number of versions that it has before.
 NEW_VERSIONS = {"new-version-%d" % count: count for count in (1, 100, 1000, 10000)}
 TITLES = {
     "floor": "GET /", "by-id": "schema by id", "by-guid": "schema by guid", "latest": "latest version",
     "version": "version by number", "lookup": "lookup", "already-there": "register, already there",
-    "check": "check with the latest", "list": "list of all subjects", "new-subject": "register, new subject",
-    "transitive": "transitive check, 100 versions",
+    "check": "check, repeated", "check-new": "check, new text", "list": "list of all subjects",
+    "new-subject": "register, new subject", "transitive": "transitive check, 100 versions",
     **{row: "new version at {:,}".format(count) for row, count in NEW_VERSIONS.items()},
 }
 

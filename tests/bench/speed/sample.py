@@ -2,6 +2,7 @@
 import functools
 import json
 import os
+import random
 import statistics
 import subprocess
 import tempfile
@@ -28,6 +29,12 @@ def head(server, request):
     headers = {**server.headers, **({"Content-Type": MEDIA_TYPE} if request.schema else {})}
     lines = ["%s %s%s HTTP/1.1" % (request.method, server.prefix, request.path), *map(": ".join, headers.items())]
     return "\r\n".join(lines) + "\r\n"
+
+
+def drawn(keys, count):
+    """Returns the keys of a sample of `count` requests, drawn uniformly. A sample that ended by time would send fewer requests on a
+    slower run, and so meet a colder cache."""
+    return random.choices(keys, k=count)
 
 
 def sample(server, request, keys, order, connections, seconds=UNTIL_DONE, on_answer=None):

@@ -6,7 +6,7 @@ import tempfile
 
 from bench import say
 from speed import probes, rows, sqlite_alone
-from speed.sample import UNTIL_DONE, medians, sample
+from speed.sample import UNTIL_DONE, drawn, medians, sample
 from trips import TRACED, Trace, typical
 
 TITLES = {
@@ -15,17 +15,17 @@ TITLES = {
 }
 ROWS = {
     "empty": ["floor", "new-subject"],
-    "one": ["floor", *rows.READS],
-    "10k": ["floor", *rows.READS, "list", "new-subject", "sqlite"],
-    "100k": ["start", "floor", *rows.READS, "new-subject", "sqlite"],
-    "100k-off": ["floor", *rows.READS, "new-subject"],
+    "one": ["floor", *rows.READS, "check-new"],
+    "10k": ["floor", *rows.READS, "check-new", "list", "new-subject", "sqlite"],
+    "100k": ["start", "floor", *rows.READS, "check-new", "new-subject", "sqlite"],
+    "100k-off": ["floor", *rows.READS, "check-new", "new-subject"],
     "busy": ["transitive", *rows.NEW_VERSIONS],
 }
 SUBJECTS = {"empty": 0, "one": 1, "10k": 10_000, "100k": 100_000, "100k-off": 100_000, "busy": 0}
-# A sample of writes is bounded, so that the working set stays near its size.
-SAMPLE_SUBJECTS, SAMPLE_VERSIONS, MOST_GROWTH = 2000, 64, 1.25
-# The limit for warming one row over 100,000 subjects.
-WARM_SECONDS = 4
+# A sample of writes is small, so that the working set stays near its size.
+SAMPLE_VERSIONS, MOST_GROWTH = 64, 1.25
+# A sample of these costly rows has --requests divided by this number.
+FEWER = {"new-subject": 10, "list": 20, "transitive": 20}
 # More writes a second than a held row can use.
 HELD_RATE = 50_000
 
@@ -98,20 +98,37 @@ class Measurement:
             for cell in cells:
                 cell.update(trips[cell["row"]])
 
-    def load(self, row, writes=None):
-        """Prepares a sample; returns its request, keys and order. `writes` replaces the usual bound of a row that writes."""
+    def load(self, row, count=None):
+        """Prepares a sample; returns its request, keys and order. `count` replaces the row's usual number of requests."""
+        if row in rows.NEW_VERSIONS:
+            keys = self.fresh(count or SAMPLE_VERSIONS)
+            return rows.new_version(self.busy_subject(row, len(keys))), keys, "once"
+        count = count or -(-self.options.requests // FEWER.get(row, 1))
         if row == "floor":
-            return rows.FLOOR, ["none"], "random"
+            return rows.FLOOR, ["none"] * count, "once"
         if row == "transitive":
-            return *self.transitive, "random"
+            return self.transitive, self.fresh(count), "once"
         if row == "new-subject":
             if self.set == "empty":
                 self.server.empty()
-            return rows.NEW_SUBJECT, self.fresh(writes or SAMPLE_SUBJECTS), "once"
-        if row in rows.NEW_VERSIONS:
-            keys = self.fresh(writes or SAMPLE_VERSIONS)
-            return rows.new_version(self.busy_subject(row, len(keys))), keys, "once"
-        return rows.LIST if row == "list" else rows.READS[row], self.keys, "random"
+            return rows.NEW_SUBJECT, self.fresh(count), "once"
+        if row == "check-new":
+            return rows.NEW_CHECK, rows.with_new_texts(drawn(self.keys, count), self.names), "once"
+        return rows.LIST if row == "list" else rows.READS[row], drawn(self.keys, count), "once"
+
+    def held_load(self, row):
+        """Prepares a sample that lasts for --hold. A request that may be repeated is drawn for as long as that takes."""
+        if self.is_repeated(row):
+            return self.load(row, 1)[0], self.keys or ["none"], "random"
+        return self.load(row, self.options.hold * HELD_RATE)
+
+    @staticmethod
+    def is_repeated(row):
+        return row in ("floor", "list", *rows.READS)
+
+    def cache_state(self, row):
+        """Says what a sample finds in the response cache. `warm` means that each of its requests has been sent before."""
+        return "off" if self.set == "100k-off" else "warm" if self.is_repeated(row) else "new text"
 
     def subject_with(self, versions):
         subject = "bench-busy-" + next(self.names)
@@ -134,31 +151,32 @@ class Measurement:
         answer = self.server.client().put("/config/" + subject, level, headers=self.server.headers)
         if answer.status != 200:
             raise SystemExit("the level of %s was not set: %r" % (subject, answer))
-        return rows.transitive_check(subject), self.fresh(20)
+        return rows.transitive_check(subject)
 
     def warm(self, row):
-        if row in rows.READS or row == "transitive":
-            request, keys, _ = self.load(row)
-            limit = {"100k": WARM_SECONDS, "100k-off": self.options.seconds}.get(self.set, UNTIL_DONE)
-            sample(self.server, request, keys, "once", 16, limit)
+        if row in rows.READS and self.set != "100k-off":
+            # A check is cached only when it comes again.
+            for _ in range(2 if row == "check" else 1):
+                sample(self.server, rows.READS[row], self.keys, "once", 16)
         elif row not in rows.NEW_VERSIONS:
-            sample(self.server, *self.load(row), 1, self.options.seconds)
+            sample(self.server, *self.load(row), 16)
 
     def cell(self, row, connections):
         samples = [self.beside_floor(row, connections) for _ in range(self.options.repeats)]
-        return {"row": row, "connections": connections, **medians(samples), "cpu_us_samples": [each["cpu_us"] for each in samples]}
+        return {"row": row, "connections": connections, "cache": self.cache_state(row), **medians(samples),
+                "cpu_us_samples": [each["cpu_us"] for each in samples]}
 
     def beside_floor(self, row, connections):
         """Takes a sample directly after a sample of the floor, so that a drift of the machine's speed cancels in the ratio."""
-        hold, seconds = self.options.hold, self.options.seconds
-        load = self.load(row, hold and hold * HELD_RATE)
+        hold = self.options.hold
+        load = self.held_load(row) if hold else self.load(row)
         if self.set == "empty" and self.server.pid:
             # The first requests of a new process are slow, and would raise the floor.
-            sample(self.server, *self.load("floor"), connections, seconds / 2)
-        floor = self.server.pid and sample(self.server, *self.load("floor"), connections, seconds / 2)["cpu_us"]
+            sample(self.server, *self.load("floor"), connections)
+        floor = self.server.pid and sample(self.server, *self.load("floor"), connections)["cpu_us"]
         if hold:
             print("pid %s is under load for %d s" % (self.server.pid, hold), flush=True)
-        figures = sample(self.server, *load, connections, hold or (UNTIL_DONE if row in rows.NEW_VERSIONS else seconds))
+        figures = sample(self.server, *load, connections, hold or UNTIL_DONE)
         if row == "floor":
             floor = figures["cpu_us"]
         return {**figures, "floor_us": floor, "ratio": floor and figures["cpu_us"] / floor}
@@ -170,11 +188,11 @@ class Measurement:
         return {"cold_trips": typical(cold), "warm_trips": typical(warm)}
 
     def traced_pair(self, row):
-        request, keys, order = self.load(row, 2)
+        request, keys, _ = self.load(row, 2)
         with tempfile.NamedTemporaryFile() as log:
             self.server.restart(TRACED, log)
             client, trace, found = self.server.client(), Trace(log.name), []
-            for key in keys if order == "once" else keys[:1] * 2:
+            for key in keys[:1] * 2 if self.is_repeated(row) else keys:
                 request.send(client, key)
                 found.append(trace.take())
             return found
