@@ -1,11 +1,16 @@
 //! Reads the files and commits of a Git revision by running `git`. It never changes the working tree.
 
+mod commit_files;
+
+pub(crate) use commit_files::CommitFiles;
+
 use super::input::MAX_FILE_BYTES;
 use registrar_client::{ErrorKind, Failure};
 use std::cell::RefCell;
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io::{self, BufRead, BufReader, Read, Write};
+use std::ops::Bound::{Included, Unbounded};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::rc::Rc;
@@ -49,14 +54,22 @@ pub(crate) struct Repository {
     /// error. Usually that commit has not been fetched.
     unfetched: RefCell<BTreeMap<PathBuf, Failure>>,
     /// The running `git cat-file` processes, by the top folder of the repository or submodule that each reads.
-    readers: RefCell<HashMap<Rc<Path>, BlobReader>>,
+    readers: RefCell<HashMap<Rc<Path>, ObjectReader>>,
     /// A cache of the revision whose files were listed last, with those files.
     listed: RefCell<Option<(String, Rc<Blobs>)>>,
+    /// A cache of what Git ignores below folders of the disk, such as `include` folders, which each commit reads again.
+    ignored: RefCell<HashMap<PathBuf, Vec<PathBuf>>>,
     /// The files that a sparse checkout leaves out. They have not changed, and reading one may download it.
     sparse: BTreeSet<PathBuf>,
 }
 
 pub(crate) type Blobs = BTreeMap<PathBuf, Blob>;
+
+/// Returns the file at `path`, or the files in the folder there at any depth.
+pub(crate) fn below<'a>(blobs: &'a Blobs, path: &'a Path) -> impl Iterator<Item = &'a PathBuf> {
+    let from_path = blobs.range::<Path, _>((Included(path), Unbounded)).map(|(file, _)| file);
+    from_path.take_while(move |file| file.starts_with(path))
+}
 
 /// A commit, with the files that it changes.
 pub(crate) struct Commit {
@@ -91,13 +104,19 @@ impl Edit {
     }
 }
 
+/// A blob or a tree, as Git stores it.
+struct Object {
+    id: String,
+    content: Vec<u8>,
+}
+
 /// A running `git cat-file --batch`. Starting git for each file would take most of a command's time.
-struct BlobReader {
+struct ObjectReader {
     process: Child,
     output: BufReader<ChildStdout>,
 }
 
-impl BlobReader {
+impl ObjectReader {
     fn start(home: &Path) -> io::Result<Self> {
         let mut process =
             command(home, &["cat-file", "--batch"]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
@@ -105,28 +124,30 @@ impl BlobReader {
         Ok(Self { process, output })
     }
 
-    fn read(&mut self, id: &str) -> io::Result<Vec<u8>> {
-        self.process.stdin.as_mut().ok_or(io::ErrorKind::BrokenPipe)?.write_all(format!("{id}\n").as_bytes())?;
+    fn read(&mut self, name: &str, max_bytes: u64) -> io::Result<Object> {
+        self.process.stdin.as_mut().ok_or(io::ErrorKind::BrokenPipe)?.write_all(format!("{name}\n").as_bytes())?;
         let mut head = String::new();
         self.output.read_line(&mut head)?;
-        let size = head.split_whitespace().nth(2).and_then(|size| size.parse::<u64>().ok());
-        let size = size.ok_or_else(|| io::Error::other(format!("git lacks the object {id}")))?;
+        let mut words = head.split_whitespace();
+        let found = words.next().zip(words.nth(1).and_then(|size| size.parse::<u64>().ok()));
+        let (id, size) = found.ok_or_else(|| io::Error::other(format!("git lacks the object {name}")))?;
         let mut content = self.output.by_ref().take(size);
-        let bytes = registrar_text::read_bytes(&mut content, MAX_FILE_BYTES);
+        let bytes = registrar_text::read_bytes(&mut content, max_bytes);
         // The rest of a file that is too large, and the line feed after each object.
         io::copy(&mut content, &mut io::sink())?;
         self.output.read_exact(&mut [0])?;
-        bytes
+        Ok(Object { id: id.to_owned(), content: bytes? })
     }
 }
 
-impl Drop for BlobReader {
+impl Drop for ObjectReader {
     fn drop(&mut self) {
         // This closes its input, at which it ends. Each read has had its own error.
         _ = self.process.wait();
     }
 }
 
+#[derive(Clone)]
 pub(crate) struct Blob {
     pub(crate) id: String,
     pub(crate) is_link: bool,
@@ -143,8 +164,8 @@ impl Repository {
         let index = output(&top, &["ls-files", "-t", "-z"])?;
         let skipped = index.split(|&byte| byte == 0).filter_map(|line| line.strip_prefix(b"S "));
         let sparse = skipped.map(|name| top.join(path_of(name))).filter(|file| !file.exists()).collect();
-        let (contents, unfetched, readers, listed) = Default::default();
-        Ok(Self { top, contents, unfetched, readers, listed, sparse })
+        let (contents, unfetched, readers, listed, ignored) = Default::default();
+        Ok(Self { top, contents, unfetched, readers, listed, ignored, sparse })
     }
 
     /// Resolves a revision of the form `A...B` to the merge base of its two sides. Any other revision is returned as it
@@ -234,14 +255,24 @@ impl Repository {
         if let Some(content) = self.contents.borrow().get(&blob.id) {
             return Ok(Rc::clone(content));
         }
-        let mut readers = self.readers.borrow_mut();
-        let reader = match readers.entry(Rc::clone(&blob.home)) {
-            Entry::Occupied(running) => running.into_mut(),
-            Entry::Vacant(place) => place.insert(BlobReader::start(&blob.home)?),
-        };
-        let content = Rc::from(reader.read(&blob.id)?);
+        let content = Rc::from(self.object(&blob.home, &blob.id, MAX_FILE_BYTES)?.content);
         self.contents.borrow_mut().insert(blob.id.clone(), Rc::clone(&content));
         Ok(content)
+    }
+
+    /// Reads an object of the repository or submodule whose top folder is `home`.
+    fn object(&self, home: &Rc<Path>, name: &str, max_bytes: u64) -> io::Result<Object> {
+        let mut readers = self.readers.borrow_mut();
+        let reader = match readers.entry(Rc::clone(home)) {
+            Entry::Occupied(running) => running.into_mut(),
+            Entry::Vacant(place) => place.insert(ObjectReader::start(home)?),
+        };
+        reader.read(name, max_bytes)
+    }
+
+    /// Returns what [`ignored`] does, but asks Git only once for each folder.
+    pub(crate) fn ignored_below(&self, folder: &Path) -> Vec<PathBuf> {
+        self.ignored.borrow_mut().entry(folder.to_owned()).or_insert_with(|| ignored(folder)).clone()
     }
 
     /// Returns the tracked files that differ between a revision and the work tree.

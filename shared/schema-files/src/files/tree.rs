@@ -66,8 +66,7 @@ impl FileTree<'_> {
         let is_top = |above: &&Path| above.canonicalize().is_ok_and(|real| real == repository.top);
         let below = absolute.ancestors().filter(is_top).last().and_then(|top| absolute.strip_prefix(top).ok());
         let real = below.and_then(|below| behind_links(repository, blobs, &without_dots(&repository.top.join(below))));
-        let exists =
-            |real: &PathBuf| blobs.range(real.clone()..).next().is_some_and(|(file, _)| file.starts_with(real));
+        let exists = |real: &PathBuf| git::below(blobs, real).next().is_some();
         real.filter(exists).map_or_else(|| real_path(path), Ok)
     }
 
@@ -131,10 +130,14 @@ impl FileTree<'_> {
             return Ok(texts.keys().filter(|file| file.starts_with(folder)).cloned().collect());
         }
         let Some((_, blobs)) = self.revision_of(folder) else {
-            return files_on_disk(folder).map_err(|error| unreadable(folder, error));
+            let ignored = match self {
+                Self::Git { repository, .. } => repository.ignored_below(folder),
+                Self::Disk | Self::Memory(_) => git::ignored(folder),
+            };
+            return files_on_disk(folder, &ignored.into_iter().collect()).map_err(|error| unreadable(folder, error));
         };
         let is_wanted = |file: &&PathBuf| file.strip_prefix(folder).is_ok_and(|rest| !rest.iter().any(is_skipped));
-        Ok(blobs.keys().filter(is_wanted).cloned().collect())
+        Ok(git::below(blobs, folder).filter(is_wanted).cloned().collect())
     }
 
     /// Returns the files that git tracks below a folder, and that [`Self::files_below`] leaves out for a hidden name.
@@ -144,7 +147,7 @@ impl FileTree<'_> {
             parts().any(is_skipped) && parts().all(|part| part != PACKAGES)
         };
         match self.revision_of(folder) {
-            Some((_, blobs)) => blobs.keys().filter(|file| is_hidden(file)).cloned().collect(),
+            Some((_, blobs)) => git::below(blobs, folder).filter(|file| is_hidden(file)).cloned().collect(),
             None if matches!(self, Self::Memory(_)) => Vec::new(),
             None => git::tracked(folder).into_iter().filter(|file| is_hidden(file) && file.is_file()).collect(),
         }
@@ -244,8 +247,7 @@ pub(crate) fn relative(path: &Path, folder: &Path) -> String {
     if text.is_empty() { ".".to_owned() } else { text }
 }
 
-fn files_on_disk(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let ignored: HashSet<_> = git::ignored(folder).into_iter().collect();
+fn files_on_disk(folder: &Path, ignored: &HashSet<PathBuf>) -> io::Result<Vec<PathBuf>> {
     let mut folders = vec![folder.to_owned()];
     let mut files = Vec::new();
     while let Some(folder) = folders.pop() {

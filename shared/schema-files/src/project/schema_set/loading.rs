@@ -39,16 +39,15 @@ impl FileSearch {
         self.link(listings.collect::<Result<_, _>>()?, Vec::new(), KeyPaths::Absolute)
     }
 
-    /// Returns the schemas that a Git revision has at all `paths`. With `wanted`, only those files are taken from a
-    /// folder.
-    pub(crate) fn all_at(
+    /// Returns the schemas that the `tree` of a Git revision has at all `paths`. With `wanted`, only those files are
+    /// taken from a folder.
+    pub(crate) fn all_at<'a>(
         &self,
-        repository: &Repository,
+        mut tree: FileTree<'a>,
         revision: &str,
         paths: &[PathBuf],
-        wanted: Option<&BTreeSet<PathBuf>>,
+        wanted: Option<&'a BTreeSet<PathBuf>>,
     ) -> Result<SchemaSet, Failure> {
-        let mut tree = self.tree_at(repository, revision, paths)?;
         if let FileTree::Git { only, .. } = &mut tree {
             *only = wanted;
         }

@@ -4,7 +4,7 @@ mod skipped;
 
 pub(crate) use skipped::SkippedFiles;
 
-use crate::files::git::Repository;
+use crate::files::git::{self, Blobs, Repository};
 use crate::files::input::{self, EXTENSIONS, MAX_FILE_BYTES, ReadReason, Syntax};
 use crate::files::text::{SchemaText, SourceFile};
 use crate::files::tree::{self, Content, FileTree, real_path, unreadable, with_slashes};
@@ -113,20 +113,30 @@ impl FileSearch {
         self.language.is_none() && self.project.exists() && self.project.default_paths().iter().all(is_given)
     }
 
-    /// Returns the file tree of a Git revision. An `include` folder that the revision lacks is read from the disk,
-    /// unless it contains one of the command's paths (`asked`), since a file would then be its own earlier version.
+    /// Returns the file tree of a Git revision, for a command with the paths `asked`.
     pub(crate) fn tree_at<'a>(
         &self,
         repository: &'a Repository,
         revision: &str,
         asked: &[PathBuf],
     ) -> Result<FileTree<'a>, Failure> {
-        let blobs = repository.files(revision)?;
+        self.tree_of(repository, repository.files(revision)?, asked)
+    }
+
+    /// Returns the file tree of the Git revision that has `blobs`. An `include` folder that the revision lacks is read
+    /// from the disk, unless it contains one of the command's paths (`asked`), since a file would then be its own
+    /// earlier version.
+    pub(crate) fn tree_of<'a>(
+        &self,
+        repository: &'a Repository,
+        blobs: Rc<Blobs>,
+        asked: &[PathBuf],
+    ) -> Result<FileTree<'a>, Failure> {
         let mut untracked = Vec::new();
         let asked = asked.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         for folder in self.include.iter().chain(self.project.include()) {
             let folder = real_path(folder)?;
-            if !blobs.keys().chain(&asked).any(|file| file.starts_with(&folder)) {
+            if !git::below(&blobs, &folder).chain(&asked).any(|file| file.starts_with(&folder)) {
                 untracked.push(folder);
             }
         }

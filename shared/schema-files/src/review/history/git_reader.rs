@@ -10,8 +10,8 @@
 //! | the base revision lacks it | the last version of a deleted file, which a registry still has |
 //!
 //! One `git log` names the files of each commit. The commits are then visited from the newest, and a [`Trail`] for each
-//! schema says which of them matter. Listing a commit's tree is the expensive step, so it is avoided where a file's own
-//! text suffices.
+//! schema says which of them matter. Finding a version's imports is the expensive step, so it is avoided where a file's
+//! own text suffices. The number of Git processes does not depend on the number of commits.
 //!
 //! For example, a change adds `v3/cluster.proto`, and `v2/cluster.proto` was deleted long ago after 300 edits. The
 //! deletion makes that file a candidate. Its last version declares other types, so it is dropped, and the other 299 are
@@ -22,7 +22,7 @@ use super::gaps::{Gap, HistoryGaps, syntax_error_in};
 use super::pairing::pair;
 use super::repair::{check_valid, complete_imports, has_valid_version};
 use super::versions::History;
-use crate::files::git::{Commit, Edit, Repository};
+use crate::files::git::{Blobs, Commit, CommitFiles, Edit, Repository};
 use crate::files::input::Syntax;
 use crate::files::text::SchemaKey;
 use crate::files::text::{LinkedSchema, SchemaText};
@@ -37,6 +37,7 @@ use registrar_text::name_some;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Included, Unbounded};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 /// Searches the Git commits before `revision` for still older versions of the schemas that are being checked.
 pub(crate) struct HistoryReader<'a> {
@@ -268,8 +269,9 @@ impl HistoryReader<'_> {
             return Ok(());
         }
 
+        let mut commit_files = CommitFiles::new(self.repository);
         for commit in self.repository.history(self.revision, &roots)? {
-            self.visit(&commit, &mut trails, comparison)?;
+            self.visit(&commit, &mut commit_files, &mut trails, comparison)?;
             if trails.is_empty() {
                 break;
             }
@@ -310,7 +312,7 @@ impl HistoryReader<'_> {
         self.paths.splice(..0, outside);
         if !importers.is_empty() {
             // Only the reader knows the imports of IDL, which a linked schema has inside its text.
-            let imports = self.read_linked(self.revision, &importers)?.imported;
+            let imports = self.read_linked(self.revision, self.repository.files(self.revision)?, &importers)?.imported;
             for trail in trails.values_mut().filter(|trail| !trail.files.is_disjoint(&importers)) {
                 trail.imports.clone_from(&imports);
             }
@@ -325,6 +327,7 @@ impl HistoryReader<'_> {
     fn visit(
         &self,
         commit: &Commit,
+        commit_files: &mut CommitFiles<'_>,
         trails: &mut BTreeMap<SchemaKey, Trail>,
         comparison: &mut Comparison,
     ) -> Result<(), Failure> {
@@ -334,13 +337,15 @@ impl HistoryReader<'_> {
             return Ok(());
         }
 
-        // Listing the commit's tree for the imports is expensive, so it is avoided if possible.
+        // Finding the imports is expensive, so it is avoided if possible.
         let mut needs = affected_schemas.iter().map(|(key, _)| trails[key].need);
         let takes_alone = needs.all(|need| changed_files.iter().all(|file| need.takes_alone(file)));
-        let old_schemas = match self.read_alone(commit, &changed_files)? {
+        let may_be_unrelated = may_be_unrelated(&affected_schemas, comparison);
+        let alone = if takes_alone || may_be_unrelated { self.read_alone(commit, &changed_files)? } else { None };
+        let old_schemas = match alone {
             Some(texts) if takes_alone && !has_reused_number(&texts, &affected_schemas, comparison) => texts,
-            Some(texts) if is_unrelated(&texts, &affected_schemas, comparison) => texts,
-            _ => self.read_linked(&commit.id, &files_to_read)?,
+            Some(texts) if may_be_unrelated && has_no_version(&texts, &affected_schemas, comparison) => texts,
+            _ => self.read_linked(&commit.id, commit_files.of(commit)?, &files_to_read)?,
         };
 
         // Give each schema its versions, and drop the candidates that have turned out to be other schemas.
@@ -383,9 +388,8 @@ impl HistoryReader<'_> {
         Ok(Some(set))
     }
 
-    /// Reads the schemas that a Git revision has in `files`, with their imports. This lists the revision's whole tree,
-    /// which is expensive.
-    fn read_linked(&self, revision: &str, files: &BTreeSet<PathBuf>) -> Result<SchemaSet, Failure> {
+    /// Reads the schemas that a Git revision has in `files`, with their imports. `blobs` are all its files.
+    fn read_linked(&self, revision: &str, blobs: Rc<Blobs>, files: &BTreeSet<PathBuf>) -> Result<SchemaSet, Failure> {
         let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         // A root may have been renamed since a file was deleted from it.
         let top = self.search.project.folder().unwrap_or(&self.repository.top);
@@ -398,7 +402,7 @@ impl HistoryReader<'_> {
             .map(|folder| PathBuf::from(relative(folder, &here)))
             .chain(self.paths.iter().cloned())
             .collect();
-        self.search.all_at(self.repository, revision, &paths, Some(files))
+        self.search.all_at(self.search.tree_of(self.repository, blobs, &paths)?, revision, &paths, Some(files))
     }
 }
 
@@ -431,10 +435,14 @@ fn has_reused_number(old: &SchemaSet, concerned: &SchemaSet, comparison: &Compar
     })
 }
 
-/// Returns whether it is certain that `old`, a set that was read without imports, has no earlier version of any schema
-/// in `concerned`. It is never certain if a rule names the subject of such a schema. Nor is it if the schema already
-/// has an earlier version, since `old` may then hold one of its imports.
-fn is_unrelated(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
+/// Returns whether old files that are read without imports can show that they hold no earlier version of any schema in
+/// `concerned`. They cannot if a rule names the subject of such a schema. Nor can they if the schema already has an
+/// earlier version, since they may then hold one of its imports.
+fn may_be_unrelated(concerned: &SchemaSet, comparison: &Comparison) -> bool {
     concerned.iter().all(|(key, node)| node.own_subjects().is_empty() && comparison.histories[key].earlier.is_empty())
-        && match_versions(old, concerned, comparison).iter().all(|(_, old_keys)| old_keys.is_empty())
+}
+
+/// Returns whether `old` has no earlier version of any schema in `concerned`.
+fn has_no_version(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
+    match_versions(old, concerned, comparison).iter().all(|(_, old_keys)| old_keys.is_empty())
 }

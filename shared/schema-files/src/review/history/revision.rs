@@ -171,7 +171,8 @@ impl Revision<'_> {
             paths.extend(further);
         }
         let include = search.include.iter().chain(search.project.include()).cloned().collect();
-        FileSearch { language: search.language, include, project }.all_at(repository, self.name, &paths, None)
+        let search = FileSearch { language: search.language, include, project };
+        search.all_at(search.tree_at(repository, self.name, &paths)?, self.name, &paths, None)
     }
 
     /// Says that a file's earlier version is not looked for by its subject. That is only a warning, because the user
