@@ -35,11 +35,8 @@ pub(crate) fn read(
 
     // Instances share no counter, so they cannot limit the rate of requests.
     http.auth.requests_per_second = 0;
-    // An instance may have as little as 128 MB, so the cache gets at most an eighth of its memory.
-    let megabytes = lookup("AWS_LAMBDA_FUNCTION_MEMORY_SIZE").and_then(|text| text.parse::<usize>().ok());
-    if let Some(megabytes) = megabytes {
-        http.response_cache.bytes = http.response_cache.bytes.min(megabytes.saturating_mul(125_000));
-    }
+    let megabytes = lookup("AWS_LAMBDA_FUNCTION_MEMORY_SIZE").and_then(|text| text.parse::<u32>().ok());
+    http.response_cache.bytes = values.response_cache_bytes(megabytes.map(|size| u64::from(size) * 1_000_000));
 
     let mode = *http.auth.mode.get_or_insert(AccessMode::Keys);
     let may_write = access == RouteSet::All && !http.replica;
@@ -76,9 +73,18 @@ mod tests {
     }
 
     #[test]
-    fn kept_answers_take_at_most_an_eighth_of_the_memory() {
-        for (megabytes, bytes) in [("128", 16_000_000), ("512", 48_000_000)] {
-            let lookup = |name: &str| (name == "AWS_LAMBDA_FUNCTION_MEMORY_SIZE").then(|| megabytes.to_owned());
+    fn the_response_cache_gets_an_eighth_of_the_memory_unless_its_size_is_set() {
+        for (megabytes, set, bytes) in [
+            ("128", None, 16_000_000),
+            ("512", None, 64_000_000),
+            ("10240", None, 256_000_000),
+            ("128", Some("40000000"), 40_000_000),
+        ] {
+            let lookup = |name: &str| match name {
+                "AWS_LAMBDA_FUNCTION_MEMORY_SIZE" => Some(megabytes.to_owned()),
+                "REGISTRAR_RESPONSE_CACHE_BYTES" => set.map(str::to_owned),
+                _ => None,
+            };
             assert_eq!(read(RouteSet::All, &lookup).unwrap().0.http.response_cache.bytes, bytes);
         }
     }

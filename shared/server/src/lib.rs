@@ -20,6 +20,7 @@ mod handshakes;
 mod hosted;
 mod key_file;
 mod long_work;
+mod memory_limit;
 mod open_files;
 mod options;
 mod place;

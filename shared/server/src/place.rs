@@ -5,7 +5,7 @@ use crate::read_batches::BatchingTable;
 use crate::trace::traced;
 use crate::{PlaceError, dynamodb, table_setup, upgrade};
 use registrar_embedded::{CachedTable, FolderTable, ItemCache, Marker, MemoryTable};
-use registrar_http::{HttpOptions, ServerSettings};
+use registrar_http::ServerSettings;
 use registrar_registry::Registry;
 use registrar_settings::{AnySetting, Origin, Values, declared};
 use registrar_store::table::{ObservedTable, Table, counted};
@@ -13,10 +13,6 @@ use registrar_store::{Concurrency, Keyring, Runtime, Store, StoreError};
 use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
-
-/// The size in bytes of the embedded database's cache if neither cache size is set. The rest of that cache's default
-/// size then goes to the cache of HTTP responses.
-const SMALL_ITEM_CACHE_BYTES: usize = 32_000_000;
 
 /// Where a registry keeps its data: in a folder, in memory or in a DynamoDB table.
 #[derive(Debug, PartialEq, Eq)]
@@ -112,20 +108,6 @@ impl DataLocation {
         Ok(opened)
     }
 
-    /// Returns the size of the embedded database's cache. If the size of neither that cache nor the response cache is
-    /// set, a part of its memory goes to the response cache, where the same bytes answer more requests. A DynamoDB table
-    /// has no such cache, and so nothing to give.
-    fn divide_cache_memory(&self, http: &mut HttpOptions) -> usize {
-        let item_bytes = http.values.get(&declared::REGISTRAR_CACHE_BYTES);
-        let is_set = http.values.origin(&declared::REGISTRAR_CACHE_BYTES).is_some()
-            || http.values.origin(&declared::REGISTRAR_RESPONSE_CACHE_BYTES).is_some();
-        if is_set || matches!(self, Self::Table { .. }) {
-            return item_bytes;
-        }
-        http.response_cache.bytes += item_bytes - SMALL_ITEM_CACHE_BYTES;
-        SMALL_ITEM_CACHE_BYTES
-    }
-
     /// Opens the data for `serve`. A writable folder also gets the counts and indexes that it lacks, for which `keys`
     /// decrypt its schemas. A damaged folder is served read-only, and so is a backup unless an id range is set.
     pub(crate) async fn open_to_serve(
@@ -140,7 +122,7 @@ impl DataLocation {
         let is_access_given = settings.http.values.origin(&declared::REGISTRAR_ACCESS).is_some();
         settings.registry.may_replace_another |= is_access_given || matches!(self, Self::Table { .. });
 
-        let cache_bytes = self.divide_cache_memory(&mut settings.http);
+        let cache_bytes = settings.http.values.get(&declared::REGISTRAR_CACHE_BYTES);
         let is_range_set = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).is_some();
         let id_range = is_range_set.then_some(settings.registry.id_range);
         if !is_range_set && self.is_folder_marked(Marker::Backup) {
@@ -255,29 +237,4 @@ fn refuse_flags_of_table(values: &Values) -> Result<(), PlaceError> {
 
 fn cached(table: Arc<dyn Table>, bytes: usize) -> Arc<dyn Table> {
     if bytes == 0 { table } else { Arc::new(CachedTable { table, cache: Arc::new(ItemCache::new(bytes)) }) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_caches_share_their_memory_only_over_an_embedded_table_with_default_sizes() {
-        let table = DataLocation::Table { name: "t".to_owned(), endpoint: None, region: None, create: false };
-        for (place, variable, megabytes) in [
-            (&DataLocation::Memory, "", [32, 64]),
-            (&DataLocation::Memory, "REGISTRAR_CACHE_BYTES", [5, 48]),
-            (&DataLocation::Memory, "REGISTRAR_RESPONSE_CACHE_BYTES", [48, 5]),
-            (&table, "", [48, 48]),
-        ] {
-            let lookup = |name: &str| (name == variable).then(|| "5000000".to_owned());
-            let mut http = ServerSettings::from_environment(lookup).unwrap().http;
-            let item_bytes = place.divide_cache_memory(&mut http);
-            assert_eq!(
-                [item_bytes, http.response_cache.bytes],
-                megabytes.map(|size| size * 1_000_000),
-                "{place} {variable}"
-            );
-        }
-    }
 }

@@ -4,6 +4,7 @@
 use crate::connection::Acceptor;
 use crate::key_file::parse_key_file;
 use crate::long_work::{LongWork, ThreadScheduler};
+use crate::memory_limit::memory_limit;
 use crate::options::ServeOptions;
 use crate::place::{DataLocation, OpenStore};
 use crate::shutdown::Signals;
@@ -44,6 +45,7 @@ pub fn serve(options: ServeOptions) -> LocalBoxFuture<'static, Result<(), String
 async fn run(options: ServeOptions) -> Result<(), String> {
     let ServeOptions { listen, place, key_file, audit_file, tls, mut settings, warnings, replaces_confluent } = options;
     prepare_settings(&mut settings, &warnings)?;
+    settings.http.response_cache.bytes = settings.http.values.response_cache_bytes(memory_limit());
     let tls = tls.map(Tls::open).transpose()?.map(Arc::new);
     let keys = key_file.map(|file| read_keys(&file)).transpose()?.unwrap_or_default();
     let receivers = changes::receivers(&settings.http.values)?;

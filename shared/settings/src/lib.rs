@@ -8,6 +8,7 @@
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 
+mod cache_size;
 pub mod declared;
 mod kinds;
 mod setting;

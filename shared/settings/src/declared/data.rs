@@ -36,13 +36,12 @@ settings! {
     /// The server wraps the DEKs of shared KEKs of the type `local-kms` with this secret. It is meant for development and tests.
     REGISTRAR_LOCAL_KMS_SECRET: Text = Text::ANY, secret(), read_by(Serve);
 
-    /// The cache of the embedded database takes at most this many bytes. 0 turns it off. If neither this nor
-    /// `REGISTRAR_RESPONSE_CACHE_BYTES` is set, the cache gives a third of them to the response cache.
-    REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None }, read_by(Serve);
+    /// The cache of the embedded database takes at most this many bytes. 0 turns it off.
+    REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 32_000_000, least: 0, most: None }, read_by(Serve);
 
-    /// The response cache takes at most this many bytes, and at most an eighth of a function's memory. 0 turns it off.
-    /// If neither this nor `REGISTRAR_CACHE_BYTES` is set, it also gets a third of the embedded database's cache.
-    REGISTRAR_RESPONSE_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None };
+    /// The response cache takes at most this many bytes. 0 turns it off. If this is not set, the cache gets an eighth of the memory of
+    /// the function, container or machine, up to 256 MB. The default applies only where that memory is unknown, as on macOS.
+    REGISTRAR_RESPONSE_CACHE_BYTES: Number<usize> = Number { default: 64_000_000, least: 0, most: None };
 
     /// A cached response to a read is sent for this many seconds without checking the table. A delete, a new latest version or a
     /// revoked key may go unnoticed for that long. Writes and "not found" are always current.

@@ -11,6 +11,8 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The number of equal parts into which the cache's size is divided. The cache counts as nearly empty until it has
 /// filled one part, and the size limit for small responses changes in steps of one part.
 const PARTS: usize = 64;
+/// The bytes above which even a large cache no longer counts as nearly empty.
+const NEARLY_EMPTY_BYTES: usize = 1_000_000;
 
 /// The entries of the response cache, keyed by the bytes of their requests. Small and large ones are stored apart.
 pub(super) struct CacheEntries<V> {
@@ -64,7 +66,8 @@ impl<V: Clone> CacheEntries<V> {
             self.remove_large(key);
             self.small.insert(key.into(), value, key.len() + bytes);
         }
-        if self.is_nearly_empty.load(Relaxed) && self.small.bytes() + self.large.bytes() > self.bytes / PARTS {
+        let few_bytes = NEARLY_EMPTY_BYTES.min(self.bytes / PARTS);
+        if self.is_nearly_empty.load(Relaxed) && self.small.bytes() + self.large.bytes() > few_bytes {
             self.is_nearly_empty.store(false, Relaxed);
         }
     }
