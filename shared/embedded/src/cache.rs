@@ -7,11 +7,10 @@
 
 use crate::lock;
 use registrar_store::table::{Change, Item, PrimaryKey, Range, Write};
-use registrar_store::{ByteCache, Equivalent};
+use registrar_store::{ByteCache, Equivalent, WriteClock};
 use smallvec::SmallVec;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 
 /// The number of locks over which the partitions are hashed. During a write, no partition that shares its lock gets new
 /// cache entries, but the existing entries of the other partitions are still served.
@@ -49,9 +48,8 @@ pub struct ItemCache {
     answers: ByteCache<CachedQuery, Option<Item>>,
     gates: Box<[Mutex<FillGuard>]>,
     dropped: Option<CacheRule>,
-    /// How many writes to the table have begun. While it differs from `ended`, a write is under way.
-    begun: AtomicU64,
-    ended: AtomicU64,
+    /// Tells the response cache which partitions have been written.
+    pub(crate) clock: WriteClock,
 }
 
 /// Tracks the writes to a group of partitions, to decide whether the result of a read may be cached. Insertions and
@@ -138,7 +136,7 @@ impl ItemCache {
     /// Creates an empty cache that holds up to `bytes` bytes.
     pub fn new(bytes: usize) -> Self {
         let gates = (0..GATES).map(|_| Mutex::default()).collect();
-        Self { answers: ByteCache::new(bytes), gates, dropped: None, begun: 0.into(), ended: 0.into() }
+        Self { answers: ByteCache::new(bytes), gates, dropped: None, clock: WriteClock::default() }
     }
 
     /// Switches one rule of the cache off. It is only for tests, which show that each rule is needed.
@@ -176,7 +174,6 @@ impl ItemCache {
     /// Prepares the cache for a commit. It removes the entries that the writes may change, and stops the caching of
     /// their partitions until `allow` is called.
     pub(crate) fn bar(&self, writes: &[Write]) {
-        self.begun.fetch_add(1, SeqCst);
         for address in changed(writes) {
             let mut gate = lock(self.gate(address.pk.as_bytes()));
             gate.bars += 1;
@@ -197,14 +194,6 @@ impl ItemCache {
             gate.bars -= 1;
             gate.generation += 1;
         }
-        self.ended.fetch_add(1, SeqCst);
-    }
-
-    /// Returns how many writes to the table have ended, or `None` while a write is under way. If two calls return the
-    /// same number, nothing was written between them.
-    pub(crate) fn write_generation(&self) -> Option<u64> {
-        let ended = self.ended.load(SeqCst);
-        (self.begun.load(SeqCst) == ended).then_some(ended)
     }
 
     /// Returns the lock that guards a partition. The hasher has no random seed, so that race tests are reproducible.

@@ -2,6 +2,7 @@
 
 use crate::cache::{CacheQuery, ItemCache};
 use crate::fairness::yield_if_over_budget;
+use registrar_store::WriteClock;
 use registrar_store::table::{
     AttemptError, Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,
     TransactionOutcome, Write,
@@ -58,9 +59,11 @@ impl CachedTable {
     }
 
     async fn barred<T>(&self, writes: &[Write], call: TableCall<'_, T>) -> Result<T, AttemptError> {
+        let running = self.cache.clock.begin(writes);
         self.cache.bar(writes);
         let verdict = call.await;
         self.cache.allow(writes);
+        self.cache.clock.end(running);
         verdict
     }
 }
@@ -78,8 +81,8 @@ impl Table for CachedTable {
         self.table.scan(after, limit)
     }
 
-    fn write_generation(&self) -> Option<u64> {
-        self.cache.write_generation()
+    fn write_clock(&self) -> Option<&WriteClock> {
+        Some(&self.cache.clock)
     }
 
     fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {

@@ -1,6 +1,7 @@
 //! Logs each call to the table, whether that is DynamoDB or the embedded database, if `RUST_LOG=registrar_store=trace`
 //! is set. A read is also logged with the read units that DynamoDB bills for it.
 
+use registrar_store::WriteClock;
 use registrar_store::table::limits::item_bytes;
 use registrar_store::table::{
     Consistency, Item, ObservedTable, Observer, Operation, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table,
@@ -92,8 +93,8 @@ impl Table for PricedTable {
         self.0.update(write)
     }
 
-    fn write_generation(&self) -> Option<u64> {
-        self.0.write_generation()
+    fn write_clock(&self) -> Option<&WriteClock> {
+        self.0.write_clock()
     }
 
     fn reconnect(&self) {

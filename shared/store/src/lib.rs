@@ -88,7 +88,9 @@ pub use references::pin::{Pin, PinKey};
 pub use references::plans::ReferenceTarget;
 pub use refusals::RefusalNote;
 pub use repair::{LOST_AND_FOUND, RepairReport, RowDescriber};
-pub use response_cache::{CacheDependencies, CacheRule, RESPONSE_LIFETIME, ResponseKind, SETTLING};
+pub use response_cache::{
+    CacheDependencies, CacheRule, RESPONSE_LIFETIME, ResponseKind, RunningWrite, SETTLING, WriteClock,
+};
 pub use schemas::body::Body;
 pub use schemas::counter::Counter;
 pub use schemas::fingerprint::{Fingerprint, Share};

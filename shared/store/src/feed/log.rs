@@ -195,7 +195,7 @@ impl Store {
     async fn logged_once_visible(&self, head: FeedHead, after: u64, limit: usize) -> Result<Vec<LogItem>, StoreError> {
         let mut logged = self.logged(head, after, limit).await?;
         // An embedded table shows a transaction at once.
-        if after >= head.last.position || self.shared.table.write_generation().is_some() {
+        if after >= head.last.position || self.shared.table.write_clock().is_some() {
             return Ok(logged);
         }
         for pause in PAUSES {

@@ -7,6 +7,7 @@
 use super::observed_epochs::{ReadAt, Shards};
 use super::shared_read::ValidationSnapshot;
 use super::trace::subject_bytes;
+use super::write_clock::Group;
 use super::{CacheValidator, RESPONSE_LIFETIME, is_within, lock};
 use crate::{AccessItems, Store, StoreError};
 use futures_util::future::try_join;
@@ -25,6 +26,8 @@ pub struct CacheDependencies {
     /// The subjects whose revisions must be unchanged for the response to stay valid, with those revisions. It is empty
     /// for a list, and for a response that no registration can change.
     pub(super) heads: Vec<(Subject, u64)>,
+    /// The partitions that the response was read from. It is empty for a table without a write clock.
+    pub(super) groups: Box<[Group]>,
     /// Whether a later read can confirm that the cached response is still true. That needs the values which show a
     /// change of its subjects to have been known for `SETTLING` before the response was read. Otherwise the response is
     /// valid only as long as `Store::is_valid_without_read` says so.
@@ -39,7 +42,8 @@ impl CacheDependencies {
 
     /// Returns roughly how many bytes these dependencies of a cached response take on the heap.
     pub fn memory(&self) -> usize {
-        self.heads.iter().map(|(subject, _)| size_of::<(Subject, u64)>() + subject_bytes(subject)).sum()
+        let heads = self.heads.iter().map(|(subject, _)| size_of::<(Subject, u64)>() + subject_bytes(subject));
+        heads.sum::<usize>() + size_of_val(&*self.groups)
     }
 
     fn is_expired(&self, now: u64) -> bool {
@@ -68,8 +72,9 @@ impl CacheValidator {
 
 impl Store {
     /// Whether a cached response, and the API key and policy of its caller, are known to be valid without a read. They
-    /// are if only this process can write to the table and has not done so since. With `may_be_stale`, a confirmation
-    /// within the configured staleness suffices too. An expired response is never valid. `now` is in milliseconds.
+    /// are if only this process can write to the table, and it has since written nothing that they were read from. With
+    /// `may_be_stale`, a confirmation within the configured staleness suffices too. An expired response is never valid.
+    /// `now` is in milliseconds.
     pub fn is_valid_without_read(
         &self,
         dependencies: &CacheDependencies,
@@ -82,17 +87,18 @@ impl Store {
             return false;
         }
 
-        let write_generation = self.shared.table.write_generation();
+        let clock = self.shared.table.write_clock();
         // A list has no epochs. It also says what does not exist, which the bound does not cover.
         let has_bound =
             may_be_stale && !cache_validator.staleness.is_zero() && dependencies.shards != Shards::default();
-        let holds = |read: &ReadAt, shards| {
-            read.has_no_later_write(write_generation) || (has_bound && cache_validator.is_recent(read, shards, now))
+        let holds = |read: &ReadAt, groups: &[Group], shards| {
+            read.has_no_later_write(clock, groups) || (has_bound && cache_validator.is_recent(read, shards, now))
         };
 
         let epochs_suffice = dependencies.is_provable && dependencies.heads.is_empty();
-        holds(&dependencies.read, if epochs_suffice { dependencies.shards } else { Shards::default() })
-            && access.is_none_or(|access| holds(&access.read, dependencies.shards))
+        let shards = if epochs_suffice { dependencies.shards } else { Shards::default() };
+        holds(&dependencies.read, &dependencies.groups, shards)
+            && access.is_none_or(|access| holds(&access.read, &[], dependencies.shards))
     }
 
     /// Returns whether a cached response can be shown to be still true. That takes at most one round trip, which begins

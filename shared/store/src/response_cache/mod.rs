@@ -3,18 +3,21 @@
 //!
 //! Writers invalidate responses by replacing random values in the table, the `epochs`. A process remembers the values
 //! that it has seen in `observed_epochs`. The `trace` of a request turns its reads into the `dependencies` of its
-//! response, which a `shared_read` confirms for later requests.
+//! response, which a `shared_read` confirms for later requests. The table's only writer can ask its `write_clock`
+//! instead.
 
 mod dependencies;
 pub(crate) mod epochs;
 mod observed_epochs;
 mod shared_read;
 mod trace;
+mod write_clock;
 
 pub use dependencies::CacheDependencies;
 pub(crate) use observed_epochs::{Moment, ReadAt};
 pub(crate) use trace::ReadTracker;
 pub use trace::ResponseKind;
+pub use write_clock::{RunningWrite, WriteClock};
 
 use crate::{ByteCache, Store};
 use observed_epochs::ObservedEpochs;

@@ -6,6 +6,7 @@
 //! been known for long enough, and each read carries the round in which it began.
 
 use super::epochs::VALUE;
+use super::write_clock::{Group, WriteClock};
 use super::{CacheRule, has_settled, is_within, lock};
 use crate::table::Item;
 use crate::table::attributes::Attributes;
@@ -16,8 +17,8 @@ use std::time::Duration;
 /// How long requests stop asking for the items that validate cached responses (epochs), after one was found missing.
 /// A table of layout 2 has none.
 const ABSENCE: Duration = Duration::from_secs(10);
-/// The value that `ReadAt` stores in place of the table's count of writes if the table reports no such count.
-const NO_GENERATION: u64 = u64::MAX;
+/// The value that `ReadAt` stores in place of a tick if the table has no write clock.
+const NO_TICK: u64 = u64::MAX;
 
 /// A set of the 16 groups into which subjects are hashed, with one bit for each. Each group has one cache epoch, the
 /// value that a writer replaces to invalidate the cached responses about that group.
@@ -44,9 +45,8 @@ impl Shards {
 pub(crate) struct Moment {
     pub(super) round: u64,
     pub(super) millis: u64,
-    /// The table's count of writes at this moment, if it has one
-    /// ([`Table::write_generation`](crate::table::Table::write_generation)).
-    pub(super) write_generation: Option<u64>,
+    /// The tick of the table's [`WriteClock`] at this moment, if it has one.
+    pub(super) write_tick: Option<u64>,
 }
 
 /// The `Moment` before the reads that last confirmed a response or an authorization. Each field is valid by itself, so
@@ -55,7 +55,7 @@ pub(crate) struct Moment {
 pub(crate) struct ReadAt {
     round: AtomicU64,
     millis: AtomicU64,
-    write_generation: AtomicU64,
+    write_tick: AtomicU64,
 }
 
 impl ReadAt {
@@ -63,14 +63,14 @@ impl ReadAt {
         Self {
             round: moment.round.into(),
             millis: moment.millis.into(),
-            write_generation: moment.write_generation.unwrap_or(NO_GENERATION).into(),
+            write_tick: moment.write_tick.unwrap_or(NO_TICK).into(),
         }
     }
 
     pub(crate) fn renew(&self, moment: Moment) {
         self.round.fetch_max(moment.round, Relaxed);
         self.millis.store(moment.millis, Relaxed);
-        self.write_generation.store(moment.write_generation.unwrap_or(NO_GENERATION), Relaxed);
+        self.write_tick.store(moment.write_tick.unwrap_or(NO_TICK), Relaxed);
     }
 
     pub(super) fn round(&self) -> u64 {
@@ -81,10 +81,11 @@ impl ReadAt {
         self.millis.load(Relaxed)
     }
 
-    /// Whether the table has certainly had no write since this read, given its current count of writes. It is false if
-    /// the table reports no count.
-    pub(super) fn has_no_later_write(&self, write_generation: Option<u64>) -> bool {
-        write_generation == Some(self.write_generation.load(Relaxed))
+    /// Whether it is certain that no write since this read has changed the partitions in `groups`, or the data that all
+    /// responses depend on. It is false for a table without a write clock.
+    pub(super) fn has_no_later_write(&self, clock: Option<&WriteClock>, groups: &[Group]) -> bool {
+        let tick = self.write_tick.load(Relaxed);
+        tick != NO_TICK && clock.is_some_and(|clock| clock.are_unchanged(groups, tick))
     }
 }
 
@@ -155,12 +156,12 @@ impl ObservedEpochs {
 }
 
 impl Store {
-    /// Returns the current time, the logical clock of the response cache and the table's count of writes. Call it
+    /// Returns the current time, the logical clock of the response cache and the table's write clock. Call it
     /// before a read, to be able to tell later whether the result is still current.
     pub(crate) fn moment(&self) -> Moment {
         let Some(cache_validator) = &self.shared.cache_validator else { return Moment::default() };
         let millis = self.runtime().now_millis();
-        let write_generation = self.shared.table.write_generation();
+        let write_tick = self.shared.table.write_clock().map(WriteClock::now);
         let ObservedEpochs { epochs, round, .. } = &mut *lock(&cache_validator.epochs);
         for epoch in epochs.iter_mut().flatten().filter(|epoch| epoch.settled.is_none()) {
             if has_settled(epoch.since, millis) || !cache_validator.obeys(CacheRule::EpochSettled) {
@@ -168,6 +169,6 @@ impl Store {
                 epoch.settled = Some(*round);
             }
         }
-        Moment { round: *round, millis, write_generation }
+        Moment { round: *round, millis, write_tick }
     }
 }

@@ -6,6 +6,7 @@
 
 use super::dependencies::CacheDependencies;
 use super::observed_epochs::{Moment, ReadAt, Shards};
+use super::write_clock::Group;
 use super::{CacheRule, CacheValidator, has_settled, lock};
 use crate::protocol::key::{Key, Scope};
 use crate::protocol::parse_key::Partition;
@@ -49,6 +50,9 @@ pub(crate) struct ReadTracker {
 struct Reads {
     /// The subjects that the request has read, each with its revision if that was read too.
     subjects: BTreeMap<Subject, Option<u64>>,
+    /// The partitions of subjects, ids and guids that the request has read. They are recorded only for a table with a
+    /// write clock.
+    groups: Vec<Group>,
     /// Whether the request has listed the versions that use a schema id, or the ids of a guid. A registration in any
     /// subject can extend those lists.
     has_users: bool,
@@ -115,13 +119,21 @@ impl Reads {
 impl ReadTracker {
     pub(crate) fn note_range(&self, range: &Range) {
         let mut reads = lock(&self.reads);
-        match TracedPartition::of(&range.pk) {
+        let partition = TracedPartition::of(&range.pk);
+        reads.groups.extend(self.group_of(&partition, &range.pk));
+        match partition {
             TracedPartition::Subject(subject) => {
                 reads.subjects.entry(subject).or_default();
             }
             TracedPartition::Id => reads.has_users = true,
             TracedPartition::Settings | TracedPartition::Other => reads.has_others = true,
         }
+    }
+
+    /// Returns the group under which the table's write clock tracks a partition that was read, if it has one of its own.
+    fn group_of(&self, partition: &TracedPartition, pk: &str) -> Option<Group> {
+        let is_tracked = matches!(partition, TracedPartition::Subject(_) | TracedPartition::Id);
+        (is_tracked && self.began.write_tick.is_some()).then(|| Group::hashed(pk))
     }
 
     pub(crate) fn note_write(&self) {
@@ -231,6 +243,7 @@ impl Store {
         };
         let mut reads = lock(&trace.reads);
         for ((partition, address), found) in partitions.into_iter().zip(addresses).zip(&found) {
+            reads.groups.extend(trace.group_of(&partition, &address.pk));
             reads.note_item(partition, address, found)?;
         }
         Ok(found)
@@ -243,7 +256,7 @@ impl Store {
     /// subject that the request has read, and also on those subjects' revisions if a registration can change it.
     pub fn dependencies(&self) -> Option<CacheDependencies> {
         let trace = self.trace.as_deref()?;
-        let reads = std::mem::take(&mut *lock(&trace.reads));
+        let mut reads = std::mem::take(&mut *lock(&trace.reads));
         let ReadTracker { cache_validator, began, .. } = trace;
         if reads.has_written {
             return None;
@@ -255,22 +268,27 @@ impl Store {
             read_started_millis: began.millis,
             shards: Shards::default(),
             heads: Vec::new(),
+            groups: Box::default(),
             is_provable: false,
         };
         if !reads.can_be_confirmed_by_read(kind) {
-            // Only the table's write generation can confirm a list.
-            let is_cacheable = kind == ResponseKind::List && began.write_generation.is_some();
-            return is_cacheable.then_some(dependencies);
+            // Only the table's write clock can confirm a list.
+            let is_cacheable = kind == ResponseKind::List && began.write_tick.is_some();
+            return is_cacheable.then(|| CacheDependencies { groups: [Group::TABLE].into(), ..dependencies });
         }
+
+        reads.groups.sort_unstable();
+        reads.groups.dedup();
+        dependencies.groups = reads.groups.into();
 
         let now = self.runtime().now_millis();
         let are_heads_settled = trace.add_subjects(&mut dependencies, reads.subjects, kind, now)?;
 
         // A later read proves the response only if its epochs and heads had settled before the request began. Without
-        // that, it is still of use if the table counts its writes, or if stale responses are allowed.
+        // that, it is still of use if the table has a write clock, or if stale responses are allowed.
         let epochs = lock(&cache_validator.epochs);
         dependencies.is_provable = are_heads_settled && epochs.cover(dependencies.shards, began.round);
-        let needs_no_proof = began.write_generation.is_some()
+        let needs_no_proof = began.write_tick.is_some()
             || (!cache_validator.staleness.is_zero() && epochs.are_known(dependencies.shards));
         (dependencies.is_provable || needs_no_proof).then_some(dependencies)
     }

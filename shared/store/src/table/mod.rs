@@ -19,7 +19,7 @@ pub use observed::{ObservedTable, Observer, Operation};
 pub use range::{Page, Range, ScanPage};
 pub use write::{Change, Condition, Edit, Transaction, TransactionOutcome, Write};
 
-use crate::{RefusalCause, StoreError};
+use crate::{RefusalCause, StoreError, WriteClock};
 use futures_util::future::BoxFuture;
 use std::fmt;
 use std::sync::Arc;
@@ -54,9 +54,8 @@ pub trait Table: Send + Sync + fmt::Debug {
         })
     }
 
-    /// Returns a number that changes with every write, without a call to the table. Returns `None` during a write, and
-    /// always for a table that does not count its writes, such as one that other processes can write to.
-    fn write_generation(&self) -> Option<u64> {
+    /// Returns the clock that tracks all writes to the table. A table that other processes can write to has none.
+    fn write_clock(&self) -> Option<&WriteClock> {
         None
     }
 

@@ -5,6 +5,7 @@ use super::{
     Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,
     TransactionOutcome, Write,
 };
+use crate::WriteClock;
 use std::fmt;
 use std::sync::Arc;
 
@@ -76,8 +77,8 @@ impl<O: Observer> Table for ObservedTable<O> {
         self.observer.around(Operation::Update, self.table.update(write))
     }
 
-    fn write_generation(&self) -> Option<u64> {
-        self.table.write_generation()
+    fn write_clock(&self) -> Option<&WriteClock> {
+        self.table.write_clock()
     }
 
     fn reconnect(&self) {

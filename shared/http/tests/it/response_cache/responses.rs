@@ -174,6 +174,35 @@ async fn the_embedded_table_is_not_read_until_it_is_written() {
 }
 
 #[tokio::test]
+async fn a_write_leaves_the_responses_about_other_subjects_valid_without_a_read() {
+    let scene = Scene::new(TestTable::Embedded, options()).await;
+    let local = process(Store::new(scene.at.table(), scene.clock.runtime(2)), options());
+    let at_once = |line| local.respond_from_cache(&request(CLIENT, line).0.body(()).unwrap().into_parts().0);
+    let revoke = format!("DELETE /x/keys/{}", CLIENT.id);
+    for (change, stay_valid) in [
+        (r#"POST /subjects/t/versions {"schema":"\"bytes\""}"#, [true, true]),
+        (r#"PUT /config/t {"compatibility":"NONE"}"#, [true, true]),
+        ("DELETE /subjects/t", [true, true]),
+        (r#"POST /subjects/u/versions {"schema":"\"int\""}"#, [false, true]),
+        (REGISTER_NEXT, [false, false]),
+        (r#"PUT /config {"compatibility":"NONE"}"#, [false, false]),
+        (revoke.as_str(), [false, false]),
+    ] {
+        for line in [BY_ID, LATEST, BY_ID, LATEST] {
+            assert_eq!(send(&local, request(CLIENT, line)).await.status(), 200, "{line} before {change}");
+        }
+        scene.change(change).await;
+        let cached = [BY_ID, LATEST].map(at_once);
+        assert_eq!(cached.each_ref().map(Option::is_some), stay_valid, "{change}");
+        for (line, cached) in [BY_ID, LATEST].into_iter().zip(cached) {
+            if let Some(cached) = cached {
+                assert_same(&cached, &send(&scene.plain, request(CLIENT, line)).await, change);
+            }
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_post_takes_the_short_way_only_if_the_usual_way_gives_the_same() {
     for line in [REGISTER, LOOKUP, CHECK] {
         let scene = Scene::new(TestTable::Embedded, options()).await;
