@@ -7,7 +7,7 @@ use crate::{ByteCache, Store, StoreError};
 use registrar_model::{SchemaContent, SchemaType, Sha256Hash};
 use std::cell::RefCell;
 use std::sync::Arc;
-use zstd::bulk::Decompressor;
+use zstd::bulk::{Compressor, Decompressor};
 
 /// The most bytes of a stored schema that are also copied into a version's item, so that one read returns both.
 const INLINE_BYTES: usize = 2_048;
@@ -43,8 +43,7 @@ impl Body {
         if let Some(header) = plain_header(plain.len()) {
             return Ok(Self([&header, &plain[..]].concat()));
         }
-        let packed = zstd::bulk::compress(&plain, COMPRESSION_LEVEL)
-            .map_err(|error| StoreError::Broken(format!("a body cannot be compressed: {error}")))?;
+        let packed = compress(&plain)?;
         if packed.len() > MAX_BODY_BYTES {
             return Err(StoreError::TooLarge(format!("{} bytes compressed, of {MAX_BODY_BYTES}", packed.len())));
         }
@@ -92,6 +91,19 @@ pub(crate) fn type_in_body(body: &[u8]) -> Result<SchemaType, StoreError> {
     as_plain(body).map_or_else(|| decode_schema_type(&decompress(body)?), decode_schema_type)
 }
 
+fn compress(plain: &[u8]) -> Result<Vec<u8>, StoreError> {
+    thread_local! {
+        // A new compressor would allocate and clear its tables for each schema.
+        static COMPRESSOR: RefCell<Compressor<'static>> = RefCell::default();
+    }
+    COMPRESSOR
+        .with_borrow_mut(|compressor| {
+            compressor.set_compression_level(COMPRESSION_LEVEL)?;
+            compressor.compress(plain)
+        })
+        .map_err(|error| StoreError::Broken(format!("a body cannot be compressed: {error}")))
+}
+
 fn decompress(body: &[u8]) -> Result<Vec<u8>, StoreError> {
     thread_local! {
         // Making a decompressor asks the processor for its features, which a virtual machine answers slowly.
@@ -134,6 +146,14 @@ mod tests {
             assert_eq!(zstd::bulk::decompress(&body, length).unwrap(), plain);
             assert_eq!(as_plain(&body), Some(&plain[..]));
             assert_eq!(as_plain(&zstd::bulk::compress(&plain, COMPRESSION_LEVEL).unwrap()), None);
+        }
+    }
+
+    #[test]
+    fn a_used_compressor_makes_the_same_frame_as_a_new_one() {
+        for fields in [50_000, 300, 5_000, 300] {
+            let plain: Vec<u8> = (0..fields).flat_map(|number| format!("field_{number},").into_bytes()).collect();
+            assert_eq!(compress(&plain).unwrap(), zstd::bulk::compress(&plain, COMPRESSION_LEVEL).unwrap());
         }
     }
 }
