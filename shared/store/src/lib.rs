@@ -76,6 +76,7 @@ pub use lineage::{Lineage, LineageError};
 pub use outage::{Concurrency, MAX_CALLS_IN_FLIGHT, Overloaded, ReadSet};
 pub use protocol::deadline::{Deadline, TimeLimit};
 pub use protocol::guards::{PlanName, ProtocolGuard, ProtocolStep};
+pub use protocol::joined::{JoinedWrites, WritingRegistration};
 pub use protocol::key::{COPIES, Key, Scope};
 pub use protocol::plan::{Action, Guard, GuardName, Plan, PlanError};
 pub use protocol::read::FetchedItems;

@@ -13,7 +13,7 @@ use crate::table::Table;
 use crate::{Author, Keyring, Runtime, TimeLimit};
 use registrar_model::{IdRange, SchemaContent, Sha256Hash};
 use std::collections::BTreeSet;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -67,6 +67,8 @@ pub(crate) struct StoreState {
     pub(crate) has_lost_layout: Arc<AtomicBool>,
     /// Whether the recording of schema fetches had begun when the table's layout item was last read.
     pub(crate) saw_fetch_record: Arc<AtomicBool>,
+    /// How many registrations of this process are writing their versions.
+    pub(crate) writing_registrations: Arc<AtomicUsize>,
     pub(crate) exact_hash: Option<fn(&SchemaContent) -> Sha256Hash>,
     pins_per_commit: usize,
     pub(crate) disabled_guards: BTreeSet<ProtocolGuard>,
@@ -95,6 +97,7 @@ impl Store {
                 last_layout: Arc::default(),
                 has_lost_layout: Arc::default(),
                 saw_fetch_record: Arc::default(),
+                writing_registrations: Arc::default(),
                 exact_hash: None,
                 pins_per_commit: MAX_PINS_PER_COMMIT,
                 disabled_guards: BTreeSet::new(),

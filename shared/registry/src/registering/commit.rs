@@ -1,6 +1,7 @@
 //! Writes a new version to the table. Supporting items are written first where they are needed, such as the search
 //! index entry, the id counter, the records of references and the chunks of a large schema. One transaction then
-//! creates the version (`docs/internals/storage.md`).
+//! creates the version (`docs/internals/storage.md`). In a data folder, that transaction can write the supporting items
+//! too (`docs/internals/embedded.md`).
 
 use super::approve::Approval;
 use super::reads::RegistrationReads;
@@ -12,12 +13,13 @@ use crate::{DeniedOperation, MAX_REFERENCES, Registry};
 use futures_util::TryFutureExt;
 use futures_util::future::try_join;
 use registrar_access::{Action, Resource};
+use registrar_formats::search::hint_of;
 use registrar_metrics::{Label, Metric};
 use registrar_model::{ChangeKind, SchemaId};
 use registrar_store::table::limits::MAX_ACTIONS;
 use registrar_store::{
-    Body, DeletedRow, Effect, Intent, IntentId, Key, NewVersion, Overwritten, ProtocolStep, StoreError, Target,
-    new_version,
+    Body, DeletedRow, Effect, Intent, IntentId, JoinedWrites, Key, NewVersion, Overwritten, ProtocolStep, StoreError,
+    Target, new_version,
 };
 
 /// How many of a transaction's 100 actions a registration sets aside for its own writes. Those for replaced versions,
@@ -43,39 +45,103 @@ const OTHER_ACTIONS: usize = 23;
 /// ```
 const OTHER_ACTIONS_OF_IMPORT: usize = 55;
 
+/// What the transaction of a registration is built from, apart from its id and its supporting items.
+struct CommitParts {
+    reads: RegistrationReads,
+    body: Body,
+    overwritten: Option<Overwritten>,
+    replaced: Vec<DeletedRow>,
+}
+
+/// Where the schema id of a new version comes from.
+enum IdSource {
+    /// An import names the id.
+    Import(SchemaId),
+    /// The content has the id already, or an earlier attempt has drawn it.
+    Known(SchemaId),
+    /// The id is the next one of the counter.
+    Counter,
+}
+
 impl Registry {
     /// Writes a version that has passed all checks, and returns its id.
-    ///
-    /// What does not belong in the transaction is written first, such as the schema's summary for searches, the id
-    /// counter, the records of its references and the chunks of a large schema.
-    /// One transaction then creates the version.
     pub(super) async fn commit_registration(
         &self,
         registration: &Registration<'_>,
         mut reads: RegistrationReads,
     ) -> Result<SchemaId, Abort> {
-        let Registration { state, candidate, targets, version, retry_state, .. } = registration;
+        let Registration { state, candidate, .. } = registration;
         if !state.has_layout() || !self.store.has_seen_layout() {
             Box::pin(self.store.check_layout(true)).await?;
         }
         self.choose_first_id().await?;
         let body = Body::encode(&candidate.content, candidate.keys().hash, self.store.keys())?;
 
-        let has_written_hint = self.read_share_and_write_hint(registration, &mut reads).await?;
+        let writing = self.store.begin_writing_registration();
+        let joins_writes = writing.joins_writes();
+
+        // To save a round trip, a separate search hint is written in parallel with another call: the read of the share
+        // if the schema has an id, and otherwise the write of the counter.
+        let is_hint_early = !joins_writes && reads.ids.is_known() && registration.import.is_none();
+        try_join(self.read_share(registration, &mut reads), self.write_hint_if(is_hint_early, registration)).await?;
+
         let overwritten = self.read_overwritten(registration, &mut reads).await?;
         let replaced = self.find_replaced_versions(registration, &mut reads).await?;
+        let parts = CommitParts { reads, body, overwritten, replaced };
+        if joins_writes && let Some(id) = Box::pin(self.commit_joined(registration, &parts)).await? {
+            return Ok(id);
+        }
 
-        // To save a round trip, the search hint is written in parallel with another call.
-        let hint_write = self.write_hint_if(!has_written_hint, registration).err_into();
-        let (id, ()) = try_join(self.take_id(registration, &reads), hint_write).await?;
-        let new_chunks = if reads.ids.has(id) { 0 } else { body.chunk_count() };
-        let intent = self.write_intent(registration, id, new_chunks, &body).await?;
+        let hint_write = self.write_hint_if(!is_hint_early, registration).err_into();
+        let (id, ()) = try_join(self.take_id(registration, &parts.reads), hint_write).await?;
+        let intent = self.write_intent(registration, &parts, id).await?;
+        self.commit_version(registration, &parts, id, intent.as_ref(), JoinedWrites::default()).await?;
+        Ok(id)
+    }
 
+    /// Writes the version and its supporting items in one transaction, and returns its id. Returns `None` if they have
+    /// to be written separately, as after another registration has taken the id. That costs less than a new attempt.
+    async fn commit_joined(
+        &self,
+        registration: &Registration<'_>,
+        parts: &CommitParts,
+    ) -> Result<Option<SchemaId>, Abort> {
+        let Registration { state, candidate, targets, version, retry_state, .. } = registration;
+        self.give_up_intent(retry_state).await?;
+
+        let mut joined = JoinedWrites::default();
+        if let Some(hint) = self.hint_or_note_missing(registration).await? {
+            joined.put_search_hint(&state.subject, candidate.keys().equality, hint);
+        }
+        let Some(id) = self.join_id(&mut joined, registration, &parts.reads).await? else { return Ok(None) };
+        let intent = self.needed_intent(registration, parts, id);
+        if let Some(intent) = &intent {
+            self.store.join_intent(&mut joined, intent, *version, targets, &parts.body).await;
+        }
+
+        match self.commit_version(registration, parts, id, intent.as_ref(), joined).await {
+            Ok(()) => Ok(Some(id)),
+            Err(Abort::Conflict) => Ok(None),
+            Err(failure) => Err(failure),
+        }
+    }
+
+    /// Commits the transaction that creates the version. Its supporting items must be in the table, or in `joined`.
+    async fn commit_version(
+        &self,
+        registration: &Registration<'_>,
+        parts: &CommitParts,
+        id: SchemaId,
+        intent: Option<&Intent>,
+        joined: JoinedWrites,
+    ) -> Result<(), Abort> {
+        let Registration { state, candidate, targets, version, retry_state, .. } = registration;
+        let CommitParts { reads, body, overwritten, replaced } = parts;
         let mut plan = new_version(&NewVersion {
             seen: state.seen(),
             version: *version,
             id,
-            body: &body,
+            body,
             schema_type: candidate.content.schema_type,
             keys: candidate.keys(),
             written: self.written(),
@@ -83,14 +149,15 @@ impl Registry {
             created_by: self.author(),
             ids: &reads.ids,
             lookup: reads.lookup.as_ref(),
-            replaced: &replaced,
+            replaced,
             overwritten: overwritten.as_ref(),
             targets,
-            intent: intent.as_ref(),
+            intent,
             pins_per_commit: self.store.pins_per_commit(),
         })?;
+        plan.join(joined);
 
-        let detail = registration.audit_detail(&replaced, overwritten.as_ref());
+        let detail = registration.audit_detail(replaced, overwritten.as_ref());
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
         if let Some(approval) = retry_state.approval() {
             effects.push(approval.join(&mut plan, *version, id));
@@ -102,7 +169,7 @@ impl Registry {
         self.commit_change(plan, effects).await?;
         retry_state.committed();
         registration.record_metrics();
-        Ok(id)
+        Ok(())
     }
 
     /// Stores a first id from the clock, if this registry needs one and has no ids yet.
@@ -114,40 +181,40 @@ impl Registry {
     }
 
     /// Reads the *share*, the item that counts this subject's uses of the schema's id, into `reads` if the transaction
-    /// needs it. If the schema already has an id and is not imported, this also writes its entry in the search index,
-    /// in parallel. Returns whether it has written that entry.
-    async fn read_share_and_write_hint(
+    /// needs it.
+    async fn read_share(
         &self,
         registration: &Registration<'_>,
         reads: &mut RegistrationReads,
-    ) -> Result<bool, Abort> {
-        let needs_share = reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share);
-        if !needs_share {
-            return Ok(false);
+    ) -> Result<(), StoreError> {
+        if reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share) {
+            let subject = &registration.state.subject;
+            let hash = registration.candidate.keys().hash;
+            reads.ids.share = self.store.fetch([Key::share(subject, hash)]).await?.share(subject, hash)?;
         }
-
-        let subject = &registration.state.subject;
-        let hash = registration.candidate.keys().hash;
-        let writes_hint = reads.ids.is_known() && registration.import.is_none();
-        let share_read = self.store.fetch([Key::share(subject, hash)]);
-        let (fetched, ()) = try_join(share_read, self.write_hint_if(writes_hint, registration)).await?;
-        reads.ids.share = fetched.share(subject, hash)?;
-        Ok(writes_hint)
+        Ok(())
     }
 
-    /// If `is_due`, writes the schema's search hint, a summary that searches read first. With the search off, it only
-    /// records that a hint is missing. Each attempt writes anew, since a permanent delete may have removed the hint.
+    /// If `is_due`, writes the schema's search hint. Each attempt writes anew, since a permanent delete may have removed
+    /// the hint.
     async fn write_hint_if(&self, is_due: bool, registration: &Registration<'_>) -> Result<(), StoreError> {
-        if !is_due {
-            return Ok(());
+        if is_due && let Some(hint) = self.hint_or_note_missing(registration).await? {
+            let Registration { state, candidate, .. } = registration;
+            Box::pin(self.store.put_search_hint(&state.subject, candidate.keys().equality, hint)).await?;
         }
-        if !self.settings.search {
-            return Box::pin(self.store.note_missing_hint()).await;
-        }
+        Ok(())
+    }
 
-        let Registration { state, candidate, .. } = registration;
-        let hint = registrar_formats::search::hint_of(&candidate.content);
-        Box::pin(self.store.put_search_hint(&state.subject, candidate.keys().equality, hint)).await
+    /// Returns the schema's search hint, a summary that searches read first. With the search off, it records that a
+    /// hint is missing, and returns `None`.
+    async fn hint_or_note_missing(&self, registration: &Registration<'_>) -> Result<Option<Vec<u8>>, StoreError> {
+        if !self.settings.search {
+            Box::pin(self.store.note_missing_hint()).await?;
+            return Ok(None);
+        }
+        // An import is not validated, so its stored text may be read back as another schema.
+        let Registration { candidate, import, .. } = registration;
+        Ok(Some(if import.is_some() { hint_of(&candidate.content) } else { candidate.search_hint() }))
     }
 
     /// Writes a record (pin) for each of the schema's references, and the chunks of a large schema, ahead of the
@@ -155,25 +222,29 @@ impl Registry {
     async fn write_intent(
         &self,
         registration: &Registration<'_>,
-        schema: SchemaId,
-        chunks: u16,
-        body: &Body,
+        parts: &CommitParts,
+        id: SchemaId,
     ) -> Result<Option<Intent>, Abort> {
-        let Registration { state, candidate, targets, version, retry_state, .. } = registration;
-        if targets.is_empty() && chunks == 0 {
+        let Registration { targets, version, retry_state, .. } = registration;
+        let Some(wanted) = self.needed_intent(registration, parts, id) else {
             self.give_up_intent(retry_state).await?;
             return Ok(None);
-        }
+        };
+        Box::pin(self.claim_intent(retry_state, wanted, *version, targets, Some(&parts.body))).await.map(Some)
+    }
 
-        let wanted = Intent {
+    /// Returns a new list of the pins and chunks that the version needs with this `id`, or `None` if it needs neither.
+    fn needed_intent(&self, registration: &Registration<'_>, parts: &CommitParts, id: SchemaId) -> Option<Intent> {
+        let Registration { state, candidate, targets, .. } = registration;
+        let chunks = if parts.reads.ids.has(id) { 0 } else { parts.body.chunk_count() };
+        (!targets.is_empty() || chunks > 0).then(|| Intent {
             id: IntentId::new(self.store.runtime()),
             subject: state.subject.clone(),
-            schema,
+            schema: id,
             hash: candidate.keys().hash,
             targets: targets.iter().map(|target| target.target.clone()).collect(),
             chunks,
-        };
-        Box::pin(self.claim_intent(retry_state, wanted, *version, targets, Some(body))).await.map(Some)
+        })
     }
 
     /// Returns the soft-deleted versions that the new one replaces: those with the same id that nothing refers to, as
@@ -252,39 +323,65 @@ impl Registry {
         Ok(Some(Overwritten { row: DeletedRow::read(&fetched, subject, row)?, was_live, lookup }))
     }
 
-    /// Returns the new version's schema id: the one that an import names, the one that the content already has in the
-    /// context, or a new one from the counter. Later attempts reuse a new id while it is free.
-    async fn take_id(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<SchemaId, Abort> {
-        let subject = &registration.state.subject;
-        let note = self.note_context(registration);
+    /// Decides where the new version's schema id comes from. Later attempts reuse a new id while it is free.
+    fn id_source(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> IdSource {
         if let Some(id) = registration.import {
-            try_join(self.store.raise_counter(subject.context(), id), note).await?;
-            return Ok(id);
+            return IdSource::Import(id);
         }
 
         // A restore may have raised the floor since an earlier attempt.
         let is_free = self.store.confirms(ProtocolStep::IdAgain, reads.taken_by.is_none());
         let drawn = registration.retry_state.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
-        if let Some(known) = reads.ids.current().or(drawn) {
-            // A known fingerprint does not prove that the context record exists: it may be of a subject that is being
-            // swept.
-            note.await?;
-            return Ok(known);
-        }
+        reads.ids.current().or(drawn).map_or(IdSource::Counter, IdSource::Known)
+    }
 
-        let (fresh, ()) = try_join(self.store.next_id(subject.context()), note).await?;
-        let fresh = fresh.ok_or_else(|| DeniedOperation::IdsUsedUp(subject.clone(), self.store.id_range()))?;
-        registration.retry_state.keep(fresh);
-        Ok(fresh)
+    /// Returns the new version's schema id, after writing it to the counter and recording its context.
+    async fn take_id(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<SchemaId, Abort> {
+        let subject = &registration.state.subject;
+        let note = self.note_context(registration);
+        match self.id_source(registration, reads) {
+            IdSource::Import(id) => {
+                try_join(self.store.raise_counter(subject.context(), id), note).await?;
+                Ok(id)
+            }
+            IdSource::Known(id) => {
+                // A known fingerprint does not prove that the context record exists: it may be of a subject that is
+                // being swept.
+                note.await?;
+                Ok(id)
+            }
+            IdSource::Counter => {
+                let (fresh, ()) = try_join(self.store.next_id(subject.context()), note).await?;
+                let fresh = fresh.ok_or_else(|| DeniedOperation::IdsUsedUp(subject.clone(), self.store.id_range()))?;
+                registration.retry_state.keep(fresh);
+                Ok(fresh)
+            }
+        }
+    }
+
+    /// Returns the new version's schema id, and adds the writes of [`Registry::take_id`] to `joined`. Returns `None` if
+    /// the counter has no id ready.
+    async fn join_id(
+        &self,
+        joined: &mut JoinedWrites,
+        registration: &Registration<'_>,
+        reads: &RegistrationReads,
+    ) -> Result<Option<SchemaId>, StoreError> {
+        let context = registration.state.subject.context();
+        if let Some(revision) = registration.context_revision_to_note() {
+            self.store.join_context_note(joined, context, revision).await?;
+        }
+        match self.id_source(registration, reads) {
+            IdSource::Import(id) => self.store.join_counter_raise(joined, context, id).await.map(|()| Some(id)),
+            IdSource::Known(id) => Ok(Some(id)),
+            IdSource::Counter => self.store.join_next_id(joined, context).await,
+        }
     }
 
     /// Records that a named context exists, before the first version of a subject, which may be the context's first.
     async fn note_context(&self, registration: &Registration<'_>) -> Result<(), StoreError> {
-        let state = &registration.state;
-        match state.context_revision() {
-            Some(revision) if state.head.total == 0 => self.store.note_context(state.subject.context(), revision).await,
-            _ => Ok(()),
-        }
+        let Some(revision) = registration.context_revision_to_note() else { return Ok(()) };
+        self.store.note_context(registration.state.subject.context(), revision).await
     }
 }
 
@@ -296,6 +393,11 @@ fn replacements<'a>(rows: impl Iterator<Item = &'a DeletedRow>) -> Option<String
 }
 
 impl Registration<'_> {
+    /// Returns the revision of the context's settings, if this is the first version of a subject in a named context.
+    fn context_revision_to_note(&self) -> Option<u64> {
+        self.state.context_revision().filter(|_| self.state.head.total == 0)
+    }
+
     /// Records the metrics of a registration. Call it after the commit, so that a restarted attempt does not count.
     fn record_metrics(&self) {
         let content = &self.candidate.content;

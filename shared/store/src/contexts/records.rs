@@ -4,7 +4,7 @@
 use super::item::ContextItem;
 use crate::protocol::key::Key;
 use crate::subjects::head::REVISION;
-use crate::{ProtocolStep, Store, StoreError};
+use crate::{JoinedWrites, ProtocolStep, Store, StoreError};
 use registrar_model::ContextName;
 
 impl Store {
@@ -22,5 +22,15 @@ impl Store {
             return Ok(());
         }
         self.raise(Key::Context(context.clone()), REVISION, revision).await
+    }
+
+    /// Adds the write of [`Store::note_context`] to `joined`, if it is needed.
+    pub async fn join_context_note(
+        &self,
+        joined: &mut JoinedWrites,
+        context: &ContextName,
+        revision: u64,
+    ) -> Result<(), StoreError> {
+        self.join_raise(joined, &Key::Context(context.clone()), REVISION, revision).await
     }
 }

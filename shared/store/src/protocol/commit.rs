@@ -115,7 +115,12 @@ impl Store {
 
         let has_read_layout = plan.layout.is_some();
         let held_until = plan.held_until;
+        let has_joined_writes = !plan.joined.is_empty();
         let (writes, collision_rules) = self.writes_of_plan(plan);
+        if has_joined_writes && limits::check_writes(&writes).is_err() {
+            // The caller now sends the joined writes separately, and gets the error if the rest is still too much.
+            return Ok(TransactionOutcome::Conflict);
+        }
 
         // Wait if a writer of settings has asked the others to let it through.
         self.yield_until(held_until).await;
@@ -134,11 +139,11 @@ impl Store {
         Ok(outcome)
     }
 
-    /// Converts a plan's actions into writes, followed by the writes that invalidate outdated cached responses. It adds
-    /// conditions on one copy of the registry-wide settings: that the table's layout is unchanged, and that the feed
-    /// is on or off if the plan has assumed so.
+    /// Converts a plan's actions into writes, followed by the writes that invalidate outdated cached responses, and
+    /// the joined ones. It adds conditions on one copy of the registry-wide settings: that the table's layout is
+    /// unchanged, and that the feed is on or off if the plan has assumed so.
     fn writes_of_plan(&self, plan: Plan) -> (Vec<Write>, CollisionRules) {
-        let Plan { name, mut actions, layout, epoch_update, expects_feed, .. } = plan;
+        let Plan { name, mut actions, joined, layout, epoch_update, expects_feed, .. } = plan;
         let layout = layout.unwrap_or_else(|| self.last_layout());
         let guard_item_index = self.find_or_add_guard_item(&mut actions);
         actions[guard_item_index].guards.extend(expects_feed.map(crate::feed::switch::guard));
@@ -152,7 +157,7 @@ impl Store {
 
         keep_layout_in_guard_items(&mut actions, layout);
         let mut writes: Vec<Write> =
-            actions.into_iter().map(|action| self.write(name, action)).chain(epoch_writes).collect();
+            actions.into_iter().map(|action| self.write(name, action)).chain(epoch_writes).chain(joined).collect();
         writes[guard_item_index].conditions.push(layout.test());
         (writes, collision_rules)
     }

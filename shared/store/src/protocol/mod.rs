@@ -4,6 +4,7 @@
 mod commit;
 pub(crate) mod deadline;
 pub(crate) mod guards;
+pub(crate) mod joined;
 pub(crate) mod key;
 pub(crate) mod names;
 pub(crate) mod parse_key;

@@ -5,7 +5,7 @@ use super::guards::PlanName;
 use super::key::Key;
 use crate::references::intent::Intent;
 use crate::response_cache::epochs::EpochUpdate;
-use crate::table::{Change, Condition};
+use crate::table::{Change, Condition, Write};
 use crate::{Counts, Effect, Layout, StoreError};
 use std::fmt;
 
@@ -20,6 +20,8 @@ pub struct Plan {
     /// The changes as audit events and the feed report them. It is empty if there is nothing to report, as for a
     /// cleanup.
     pub effects: Vec<Effect>,
+    /// The writes that are made within the transaction instead of ahead of it ([`Plan::join`]).
+    pub(crate) joined: Vec<Write>,
     /// Lists of the obsolete records of references that do not fit into this transaction. Those records are removed
     /// after the commit.
     pub(crate) released: Vec<Intent>,
@@ -184,6 +186,7 @@ impl Plan {
             name,
             actions: Vec::new(),
             effects: Vec::new(),
+            joined: Vec::new(),
             released: Vec::new(),
             layout: None,
             epoch_update: name.raises(),

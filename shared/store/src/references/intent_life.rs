@@ -28,7 +28,7 @@ use crate::subjects::key::shard_of;
 use crate::table::attributes::{Attributes, binary, number};
 use crate::table::{Change, Condition, Edit, Range, TransactionOutcome, Value, Write};
 use crate::versions::row::{BODY, Target, WRITTEN};
-use crate::{PlanName, ProtocolStep, Store, StoreError};
+use crate::{JoinedWrites, PlanName, ProtocolStep, Store, StoreError};
 use futures_util::future::{join, try_join_all};
 use registrar_model::{SchemaId, Subject, Version};
 use std::time::Duration;
@@ -56,20 +56,45 @@ impl Store {
     ) -> Result<bool, StoreError> {
         // If this call is a repeat, the intent exists, and a cleaner may have closed it. It must then stay as it is.
         let open = self.update(intent.key(), intent.put(false), Some(Condition::Absent));
-        let (opened, cleared) =
-            join(open, self.clear_older(shard_of(&intent.subject), INTENT_LIFETIME, Some(CLEARED_AT_ONCE))).await;
+        let (opened, ()) = join(open, self.clear_abandoned(&intent.subject)).await;
         opened?;
-        if let Err(error) = cleared {
-            tracing::warn!(%error, "abandoned intents were not cleared");
-        }
 
         let items = pins_and_chunks(intent, version, body);
-        let marks = notices(targets).actions.into_iter().map(|action| self.write(PlanName::Pin, action)).collect();
+        let marks = self.marks(targets);
         // A delete that sees the mark on its version must also find the record of the reference, so the records come first.
         if self.enabled(ProtocolStep::PinsFirst) {
             return Ok(self.write_each(items).await? && self.write_each(marks).await?);
         }
         Ok(self.write_each(marks).await? && self.write_each(items).await?)
+    }
+
+    /// Adds the writes of [`Store::open_intent`] to `joined`, except that of the intent itself. It too cleans up after
+    /// registrations that others have abandoned.
+    pub async fn join_intent(
+        &self,
+        joined: &mut JoinedWrites,
+        intent: &Intent,
+        version: Version,
+        targets: &[ReferenceTarget],
+        body: &Body,
+    ) {
+        self.clear_abandoned(&intent.subject).await;
+        joined.intent = Some(intent.key());
+        joined.writes.extend(pins_and_chunks(intent, version, Some(body)));
+        joined.writes.extend(self.marks(targets));
+    }
+
+    /// Returns the writes that mark the referenced versions as having a new referrer.
+    fn marks(&self, targets: &[ReferenceTarget]) -> Vec<Write> {
+        notices(targets).actions.into_iter().map(|action| self.write(PlanName::Pin, action)).collect()
+    }
+
+    /// Clears a few abandoned intents in the partition of `subject`. A failure is only logged, because the registration
+    /// does not depend on it.
+    async fn clear_abandoned(&self, subject: &Subject) {
+        if let Err(error) = self.clear_older(shard_of(subject), INTENT_LIFETIME, Some(CLEARED_AT_ONCE)).await {
+            tracing::warn!(%error, "abandoned intents were not cleared");
+        }
     }
 
     /// Whether the registration that wrote `intent`, its list of the items written ahead, can still commit. It cannot

@@ -9,7 +9,7 @@ use crate::protocol::key::Key;
 use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::Attributes;
 use crate::table::{Change, Condition, Edit, Item, Range};
-use crate::{ProtocolStep, Store, StoreError};
+use crate::{JoinedWrites, ProtocolStep, Store, StoreError};
 use registrar_model::{ContextName, IdRange, SchemaId};
 
 pub(crate) const LAST: &str = "n";
@@ -57,16 +57,30 @@ impl Store {
         self.count(context).await
     }
 
+    /// Returns the id that [`Store::next_id`] would take now, and adds the write that takes it to `joined`. That write
+    /// fails if the counter has moved meanwhile. Returns `None` if the range is used up or has yet to be begun.
+    pub async fn join_next_id(
+        &self,
+        joined: &mut JoinedWrites,
+        context: &ContextName,
+    ) -> Result<Option<SchemaId>, StoreError> {
+        self.check_range()?;
+        let range = self.id_range();
+        let counter = Key::Counter(context.clone(), range.first());
+        let item = self.get(&counter).await?;
+        if !has_room(range).holds(item.as_ref()) {
+            return Ok(None);
+        }
+
+        let last = item.as_ref().map_or(Ok(0), |item| Attributes::of(item).count(LAST))?;
+        joined.push(&counter, increment(), Some(Condition::Counts(LAST, last)));
+        Ok(i64::try_from(last + 1).ok().and_then(SchemaId::new))
+    }
+
     /// Increments the counter of this process's id range, and returns the new id. Returns `None` at the end of the
     /// range, and if its counter is missing. Only for the range of all ids is a missing counter created here.
     async fn count(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
-        let end = self.id_range().last().get().into();
-        let has_room = if self.id_range() == IdRange::ALL {
-            Condition::NotReached(LAST, end)
-        } else {
-            Condition::Below(LAST, end)
-        };
-        let updated = self.update(self.counter(context), Change::Update(vec![Edit::Add(LAST, 1)]), Some(has_room));
+        let updated = self.update(self.counter(context), increment(), Some(has_room(self.id_range())));
         let Some(item) = updated.await? else { return Ok(None) };
         let last: u64 = Attributes::of(&item).number(LAST)?;
         Ok(i64::try_from(last).ok().and_then(SchemaId::new))
@@ -102,11 +116,28 @@ impl Store {
         if !self.enabled(ProtocolStep::CounterRaise) {
             return Ok(());
         }
+        let (counter, least) = self.counter_of_import(context, id);
+        self.raise(counter, LAST, least).await
+    }
+
+    /// Adds the write of [`Store::raise_counter`] to `joined`, if it is needed.
+    pub async fn join_counter_raise(
+        &self,
+        joined: &mut JoinedWrites,
+        context: &ContextName,
+        id: SchemaId,
+    ) -> Result<(), StoreError> {
+        let (counter, least) = self.counter_of_import(context, id);
+        self.join_raise(joined, &counter, LAST, least).await
+    }
+
+    /// Returns the counter that records an imported id, and the value that it must reach.
+    fn counter_of_import(&self, context: &ContextName, id: SchemaId) -> (Key, u64) {
         // As in the reference, an id of 0 counts as 1.
         let id = id.max(IdRange::ALL.first());
         let own = self.id_range().contains(id);
         let key = if own { self.counter(context) } else { Key::Counter(context.clone(), SchemaId::ZERO) };
-        self.raise(key, LAST, id.get().into()).await
+        (key, id.get().into())
     }
 
     /// Returns the highest id given out or imported in a context, if any. After a restore, all ids below the lowest
@@ -135,4 +166,15 @@ impl Store {
     fn counter(&self, context: &ContextName) -> Key {
         Key::Counter(context.clone(), self.id_range().first())
     }
+}
+
+/// Returns the condition that the counter of `range` has an id left. A missing counter has one only if the range covers
+/// all ids.
+fn has_room(range: IdRange) -> Condition {
+    let end = range.last().get().into();
+    if range == IdRange::ALL { Condition::NotReached(LAST, end) } else { Condition::Below(LAST, end) }
+}
+
+fn increment() -> Change {
+    Change::Update(vec![Edit::Add(LAST, 1)])
 }

@@ -1,8 +1,8 @@
 //! Writes and repairs the entries of the search index, which are called hints.
 //!
 //! A subject has one hint for each of its distinct schemas, with the schema's searchable words (tokens). The hint is
-//! written before the schema's registration commits, and removed in the transaction that removes the schema from the
-//! subject. The store does not interpret the tokens.
+//! written before or with the commit of the schema's registration, and removed in the transaction that removes the
+//! schema from the subject. The store does not interpret the tokens.
 
 use super::key::{HINT_DIGITS, search_hints_of, search_hints_pk};
 use crate::protocol::key::Key;
@@ -13,7 +13,7 @@ use crate::subjects::head::{PURGE_REVISION, REVISION};
 use crate::subjects::key::shard_of;
 use crate::table::attributes::{Attributes, binary, number};
 use crate::table::{Change, Condition, Edit, Item, Range, TransactionOutcome};
-use crate::{Items, PlanName, ProtocolStep, Store, StoreError, VersionRow};
+use crate::{Items, JoinedWrites, PlanName, ProtocolStep, Store, StoreError, VersionRow};
 use futures_util::future::try_join_all;
 use registrar_model::{ContextName, SchemaContent, Sha256Hash, Subject};
 use std::collections::{BTreeMap, BTreeSet};
@@ -87,6 +87,13 @@ impl GapFinder {
     pub(crate) fn subjects_with_gaps(&self) -> Vec<&Subject> {
         let has_gap = |hints: &BTreeMap<Vec<u8>, Presence>| hints.values().any(|is| is.row != is.hint);
         self.hints.iter().filter(|(_, hints)| has_gap(hints)).map(|(subject, _)| subject).collect()
+    }
+}
+
+impl JoinedWrites {
+    /// Adds the write of [`Store::put_search_hint`].
+    pub fn put_search_hint(&mut self, subject: &Subject, equality: Sha256Hash, tokens: Vec<u8>) {
+        self.push(&Key::SearchHint(subject.clone(), equality), put(tokens), None);
     }
 }
 

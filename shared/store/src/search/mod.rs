@@ -10,7 +10,8 @@
 //!
 //! A registration writes its schema's search hint before its transaction, so that a search finds the version as soon as
 //! it exists. Each attempt writes the hint again, after reading the head and in parallel with allocating the id. If the
-//! registration never commits, searches waste reads on the hint until reindexing removes it.
+//! registration never commits, searches waste reads on the hint until reindexing removes it. In a data folder, the hint
+//! can join the transaction instead (`protocol/joined.rs`).
 //!
 //! A permanent delete removes a hint together with its lookup item, and reindexing removes the hints that have no
 //! version. Either could remove the hint of a running registration. But both also raise the subject's revision, so that
