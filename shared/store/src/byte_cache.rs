@@ -1,7 +1,7 @@
 //! A cache that is bounded in bytes.
 
-use quick_cache::sync::Cache;
-use quick_cache::{Equivalent, OptionsBuilder, Weighter};
+use quick_cache::sync::{Cache, DefaultLifecycle};
+use quick_cache::{DefaultHashBuilder, Equivalent, OptionsBuilder, Weighter};
 use std::fmt;
 use std::hash::Hash;
 
@@ -44,7 +44,8 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         let mut options = OptionsBuilder::new();
         options.shards(1).estimated_items_capacity(bytes.div_ceil(4 * USUAL_BYTES)).weight_capacity(bytes as u64);
         let options = options.build().ok().filter(|_| bytes > 0);
-        Self(options.map(|options| Cache::with_options(options, ByBytes, Default::default(), Default::default())))
+        let hasher = DefaultHashBuilder::default();
+        Self(options.map(|options| Cache::with_options(options, ByBytes, hasher, DefaultLifecycle::default())))
     }
 
     /// Returns a clone of the key's value, or `None` if the cache does not have it.
