@@ -105,6 +105,7 @@ impl VersionRow {
     pub(crate) fn decode(stored: &Item) -> Result<Self, StoreError> {
         let item = Attributes::of(stored);
         // In the order of the stored names.
+        let state = state::decode(&item)?;
         Ok(Self {
             whole: item.optional_binary(BODY)?.map(|_| stored.clone()),
             created_at_revision: item.number(CREATED_AT_REVISION)?,
@@ -119,10 +120,11 @@ impl VersionRow {
             keeps_features: item.flag(KEEPS_FEATURES)?,
             targets: item.optional_binary(TARGETS)?.map(decode_targets).transpose()?.unwrap_or_default(),
             refs_revision: item.count(REFS_REVISION)?,
-            state: state::decode(&item)?,
+            state,
             in_share: item.flag(IN_SHARE)?,
             hash: Sha256Hash(item.digest(HASH)?),
-            state_note: item.optional_text(STATE_NOTE)?.map(Box::from),
+            // Releases up to 0.13.0 leave the note behind when they enable a version.
+            state_note: item.optional_text(STATE_NOTE)?.filter(|_| state != DatedState::Enabled).map(Box::from),
             written: item.number(WRITTEN)?,
             first_written: item.optional_number(FIRST_WRITTEN)?,
             returned_from: item.optional_number(RETURNED_FROM)?,

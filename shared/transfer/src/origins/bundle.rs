@@ -7,7 +7,7 @@ use crate::files::checksum;
 use crate::inventory::{Inventory, SettingKind, scope_of, shown};
 use crate::version::NamedVersion;
 use registrar_client::view::NOT_INHERITED;
-use registrar_model::Subject;
+use registrar_model::{ConfigOption, Subject};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::path::Path;
@@ -16,9 +16,9 @@ const HEADER: &str = r#"{"format":"registrar-bundle","version":1}"#;
 /// The first line of a bundle of format version 2, which adds the records of the type `entry`. A bundle without them
 /// has version 1, which every release reads.
 const HEADER_WITH_ENTRIES: &str = r#"{"format":"registrar-bundle","version":2}"#;
-/// The first line of a bundle of format version 3, in which a configuration may have the member `notInherited`. Earlier
-/// releases would put other options in force for such a one.
-const HEADER_WITH_OPT_OUTS: &str = r#"{"format":"registrar-bundle","version":3}"#;
+/// The first line of a bundle of format version 3, in which a configuration may have the member `notInherited` or one
+/// of registrar's own options, and a version may have a note. Earlier releases would misread or drop those.
+const HEADER_WITH_EXTENSIONS: &str = r#"{"format":"registrar-bundle","version":3}"#;
 const BEFORE_CHECKSUM: &str = r#"{"sha256":""#;
 const BEFORE_RECORD: &str = r#"","record":"#;
 
@@ -93,13 +93,20 @@ pub(crate) fn write(inventory: &Inventory, signing_key: Option<&SigningKey>) -> 
 
 /// Returns the header of the lowest format version that can hold an inventory.
 fn header(inventory: &Inventory) -> &'static str {
-    if inventory.settings_of(SettingKind::Config).any(|(_, config)| !config[NOT_INHERITED].is_null()) {
-        HEADER_WITH_OPT_OUTS
+    let has_note = inventory.versions.values().any(|version| version.note.is_some());
+    if has_note || inventory.settings_of(SettingKind::Config).any(|(_, config)| has_extension(config)) {
+        HEADER_WITH_EXTENSIONS
     } else if inventory.entries.is_empty() {
         HEADER
     } else {
         HEADER_WITH_ENTRIES
     }
+}
+
+/// Returns whether a configuration has a member that the releases up to 0.13.0 do not know.
+fn has_extension(config: &Value) -> bool {
+    let options = ConfigOption::ALL.iter().filter(|option| option.is_extension()).map(|option| option.name());
+    options.chain([NOT_INHERITED]).any(|name| !config[name].is_null())
 }
 
 /// Parses a bundle, the single file that `export` writes, and verifies its checksums. With `public_key`, it must also
@@ -108,7 +115,7 @@ pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, S
     if text.is_empty() {
         return Err("the bundle is empty".to_owned());
     }
-    if !matches!(text.lines().next(), Some(HEADER | HEADER_WITH_ENTRIES | HEADER_WITH_OPT_OUTS)) {
+    if !matches!(text.lines().next(), Some(HEADER | HEADER_WITH_ENTRIES | HEADER_WITH_EXTENSIONS)) {
         return Err(format!("line 1 is neither {HEADER} nor the same with the version 2 or 3{}", foreign(text)));
     }
     let (body, last) = text.split_at(text.trim_end().rfind('\n').map_or(0, |end| end + 1));
