@@ -1,4 +1,4 @@
-//! Compares the subjects of two contexts or registries, each by its latest version and its level.
+//! Compares the subjects of two contexts or registries, each by its latest version, its level and its owner.
 
 use super::versions::{Registered, VersionComparer, contract_differences};
 use crate::failure::Failure;
@@ -24,6 +24,8 @@ pub(crate) struct Environment<'a> {
 
 struct LiveSubject {
     level: SubjectLevel,
+    /// The option `owner` in force.
+    owner: Option<String>,
     /// The latest version, or `None` if all versions are disabled or the registry cannot decrypt it.
     latest: Option<Registered>,
 }
@@ -38,7 +40,7 @@ pub(crate) enum SubjectDifference {
 /// The differences of a subject that both environments have.
 #[derive(Default)]
 pub(crate) struct SubjectChanges {
-    /// The changes of rules, tags and metadata, and that of the level if a side has its own.
+    /// The changes of rules, tags, metadata and the owner, and that of the level if a side has its own.
     pub(crate) settings: Vec<FieldChange>,
     /// The change of the level, if both sides inherit it.
     pub(crate) inherited_level: Option<FieldChange>,
@@ -80,7 +82,7 @@ impl<'a> Environment<'a> {
         for one in read_levels(client, &prefix).await? {
             let name = name_of(&one.subject);
             if pattern.is_none_or(|pattern| pattern.matches(&Subject::parse(&name))) {
-                subjects.insert(name, LiveSubject { level: one.level, latest: None });
+                subjects.insert(name, LiveSubject { level: one.level, owner: one.owner, latest: None });
             }
         }
 
@@ -171,6 +173,11 @@ async fn compare_subjects(
                 changes.settings.push(change);
             }
         }
+    }
+
+    if old.owner != new.owner {
+        let [old, new] = [old, new].map(|side| side.owner.clone());
+        changes.settings.push(FieldChange { path: "(owner)".to_owned(), aspect: None, old, new });
     }
 
     let Some((old, new)) = old.latest.as_ref().zip(new.latest.as_ref()) else {

@@ -91,7 +91,7 @@ impl LevelImpact {
 
         let mut candidates = Vec::new();
         for one in subjects {
-            let LevelledSubject { subject, level, version_count } = &one;
+            let LevelledSubject { subject, level, version_count, .. } = &one;
             match *level {
                 SubjectLevel::Own(own) => self.missed.extend((own != self.level).then(|| subject.clone())),
                 _ if exempt_contexts.contains(subject.context()) => {}

@@ -39,6 +39,8 @@ pub(crate) struct LevelledSubject {
     pub(crate) level: SubjectLevel,
     /// The number of live versions, if the registry lists that.
     pub(crate) version_count: Option<u64>,
+    /// The option `owner` in force, which only a registrar has.
+    pub(crate) owner: Option<String>,
 }
 
 /// Lists the live subjects with this `subjectPrefix`. A registrar lists their levels too, and another product is asked
@@ -58,6 +60,7 @@ pub(crate) async fn read_levels(client: &RegistryClient, prefix: &str) -> Result
         subject: Subject::parse(&details.subject),
         level: SubjectLevel::new(details.compatibility_level.as_deref().and_then(Level::parse), details.own_level),
         version_count: Some(details.version_count),
+        owner: details.configured_owner,
     };
     Ok(listed.items.into_iter().map(levelled).collect())
 }
@@ -70,5 +73,5 @@ async fn ask_for_level(client: &RegistryClient, name: &str) -> Result<LevelledSu
         Err(why) if !why.is_not_found() => return Err(why),
         _ => SubjectLevel::new(ScopeConfig::read(client, name).await?.checks().level, Some(false)),
     };
-    Ok(LevelledSubject { subject: Subject::parse(name), level, version_count: None })
+    Ok(LevelledSubject { subject: Subject::parse(name), level, version_count: None, owner: None })
 }

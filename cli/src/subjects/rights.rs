@@ -15,20 +15,21 @@ async fn explanation(
 ) -> Result<Option<Explanation<'static>>, Failure> {
     let call = calls::explain(action.name()).with("resource", subject);
     let response = client.respond(&call).await?;
-    if !response.status().is_success() {
+    if !response.status().is_success() && !response.status().is_server_error() {
         return Ok(None);
     }
     let explanation = client.read(&call, &response)?;
     Ok(explanation.reasons.iter().all(|why| why != Explanation::REPORT_ONLY).then_some(explanation))
 }
 
-/// Whether the caller's roles allow `action` on only some subjects, or on none.
+/// Whether the caller's roles allow `action` on only some subjects or on none, or a policy may forbid it on some.
 pub(crate) async fn is_limited(client: &RegistryClient, action: Action) -> Result<bool, Failure> {
-    let Some(caller) = explanation(client, Action::ReadServer, "").await? else { return Ok(false) };
+    // The roles and `restricted` are the same for every subject.
+    let Some(caller) = explanation(client, action, "any").await? else { return Ok(false) };
     let covers_all = |grant: Grant| {
         grant.role >= action.role() && grant.contexts == NamePattern::ALL && grant.subjects == NamePattern::ALL
     };
-    Ok(!caller.roles.iter().filter_map(|role| role.parse().ok()).any(covers_all))
+    Ok(caller.restricted || !caller.roles.iter().filter_map(|role| role.parse().ok()).any(covers_all))
 }
 
 /// Whether the caller may do `action` on a subject.

@@ -12,6 +12,9 @@ pub trait CustomPolicies: Send + Sync + fmt::Debug {
 
     /// Returns whether a `permit` policy names this principal and `action`, whatever its resource and conditions are.
     fn might_permit(&self, action: Action) -> bool;
+
+    /// Returns whether a `forbid` policy names this principal and `action`, whatever its resource and conditions are.
+    fn might_forbid(&self, action: Action) -> bool;
 }
 
 /// The decision of the custom Cedar policies on one action, with the names of the policies that have decided it.
@@ -50,6 +53,11 @@ impl EffectivePermissions {
     /// administrator.
     pub fn forbid(&self, action: Action, resource: Resource<'_>) -> bool {
         matches!(self.own_verdict(action, resource), CustomVerdict::Forbid(_))
+    }
+
+    /// Whether a custom policy may forbid the action on some resources.
+    pub fn might_forbid(&self, action: Action) -> bool {
+        action.role() != Role::Administrator && self.own.as_ref().is_some_and(|own| own.might_forbid(action))
     }
 
     /// Whether a custom policy permits the action on the resource, whatever the principal's roles are.

@@ -75,6 +75,9 @@ pub struct Explanation<'a> {
     /// The reasons for the verdict, such as the roles and policies that allow or forbid the action.
     #[serde(default)]
     pub reasons: Vec<String>,
+    /// `true` if a `forbid` policy names the principal and the action, so that its roles may not hold for every resource.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub restricted: bool,
 }
 
 impl Explanation<'_> {

@@ -45,6 +45,9 @@ pub struct SubjectDetails<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "Vec<String>"))]
     pub owners: Option<Vec<String>>,
+    /// The option `owner` of the configuration in force, also if the request does not ask for `owners`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub configured_owner: Option<String>,
     /// `true` if the subject is an alias, so that requests for it reach another subject.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub aliased: bool,

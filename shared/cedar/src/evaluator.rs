@@ -89,6 +89,24 @@ impl PolicyEvaluator {
         Ok(Self { policies, principal, groups })
     }
 
+    /// Returns whether a policy with this effect names the principal and `action`.
+    fn has_policy(&self, effect: Effect, action: Action) -> bool {
+        let action = uid(&self.policies.types.action, action.name());
+        let names_action = |policy: &Policy| match policy.action_constraint() {
+            ActionConstraint::Any => true,
+            ActionConstraint::Eq(named) => named == action,
+            ActionConstraint::In(named) => named.contains(&action),
+        };
+        let names_principal = |policy: &Policy| match policy.principal_constraint() {
+            PrincipalConstraint::Any | PrincipalConstraint::Is(_) => true,
+            PrincipalConstraint::Eq(named) | PrincipalConstraint::In(named) | PrincipalConstraint::IsIn(_, named) => {
+                named == self.principal.uid() || self.groups.contains(&named)
+            }
+        };
+        let mut policies = self.policies.set.policies().filter(|policy| policy.effect() == effect);
+        policies.any(|policy| names_action(policy) && names_principal(policy))
+    }
+
     fn ask(&self, action: Action, resource: Resource<'_>) -> Fallible<Response> {
         let Policies { set, types, .. } = &*self.policies;
         let resource = types.entity(resource)?;
@@ -135,20 +153,11 @@ impl CustomPolicies for PolicyEvaluator {
     }
 
     fn might_permit(&self, action: Action) -> bool {
-        let action = uid(&self.policies.types.action, action.name());
-        let names_action = |policy: &Policy| match policy.action_constraint() {
-            ActionConstraint::Any => true,
-            ActionConstraint::Eq(named) => named == action,
-            ActionConstraint::In(named) => named.contains(&action),
-        };
-        let names_principal = |policy: &Policy| match policy.principal_constraint() {
-            PrincipalConstraint::Any | PrincipalConstraint::Is(_) => true,
-            PrincipalConstraint::Eq(named) | PrincipalConstraint::In(named) | PrincipalConstraint::IsIn(_, named) => {
-                named == self.principal.uid() || self.groups.contains(&named)
-            }
-        };
-        let mut permits = self.policies.set.policies().filter(|policy| policy.effect() == Effect::Permit);
-        permits.any(|policy| names_action(policy) && names_principal(policy))
+        self.has_policy(Effect::Permit, action)
+    }
+
+    fn might_forbid(&self, action: Action) -> bool {
+        self.has_policy(Effect::Forbid, action)
     }
 }
 
@@ -164,5 +173,9 @@ impl CustomPolicies for InvalidPolicies {
 
     fn might_permit(&self, _: Action) -> bool {
         false
+    }
+
+    fn might_forbid(&self, _: Action) -> bool {
+        true
     }
 }

@@ -11,15 +11,20 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 /// Members that only a whole server fills, mostly by its background work. `tests/integration` shows them.
-const OF_A_SERVER: [&str; 10] = [
+const OF_A_SERVER: [&str; 15] = [
     "DeadLetter.",
     "ExporterStatus.lag",
     "ExporterStatus.trace",
     "Health.problem",
+    "PrincipalUsage.partial",
+    "PrincipalUsage.since",
     "Refusals.alone",
+    "Refusals.partial",
+    "SchemaUse.",
     "SchemaUser.",
     "SubjectUsage.since",
     "SubjectUsage.usersHidden",
+    "UsingVersion.",
     "VersionUsage.lastDay",
     "Webhook.",
 ];

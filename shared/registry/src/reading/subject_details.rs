@@ -55,8 +55,11 @@ pub struct SubjectDetails {
     pub changed: Option<u64>,
     /// Which of the level and the mode are the subject's own.
     pub own: OwnSettings,
-    /// The configured owner, or else the owners of the version that `schema_type` describes. It is `None` if they were not asked for or cannot be read.
+    /// The configured owner, or else the owners of the version that `schema_type` describes. It is `None` if they were
+    /// not asked for or cannot be read.
     pub owners: Option<Vec<String>>,
+    /// The option `owner` in force.
+    pub configured_owner: Option<String>,
     /// Whether the subject is an alias of another.
     pub is_alias: bool,
 }
@@ -161,6 +164,7 @@ impl Registry {
             changed,
             own: OwnSettings::of(state),
             owners: None,
+            configured_owner: state.owner().map(str::to_owned),
             is_alias: head.alias().is_some(),
         };
         Ok((details, described))

@@ -130,9 +130,10 @@ impl Pair<'_> {
 
     fn of_version(&self, number: u32) -> Option<Change> {
         let version = StoredVersion::of(number, self.new.or(self.old)?)?;
+        let has_other_state = self.differs("sa") || self.differs("sn");
         match self.new {
             None => Some(Change::Removed(version)),
-            Some(new) if self.differs("sa") && !["id", "sh", "dl"].iter().any(|name| self.differs(name)) => {
+            Some(new) if has_other_state && !["id", "sh", "dl"].iter().any(|name| self.differs(name)) => {
                 let state = if let Some(Value::Text(name)) = new.get("sa") { name } else { "enabled".into() };
                 Some(Change::State(version, state.to_lowercase()))
             }

@@ -156,6 +156,7 @@ fn explanation(
         roles: permissions.principal.grants.iter().map(ToString::to_string).collect(),
         allowed: permissions.allow(action, resource),
         reasons: permissions.explain(action, resource),
+        restricted: permissions.might_forbid(action),
     }
 }
 
@@ -180,6 +181,7 @@ fn joined(mut answers: Vec<(Option<KeyId>, api::Explanation<'static>)>) -> Optio
         roles: roles.into_iter().collect(),
         allowed: answers.iter().any(|(_, answer)| answer.allowed),
         reasons,
+        restricted: answers.iter().any(|(_, answer)| answer.restricted),
     })
 }
 

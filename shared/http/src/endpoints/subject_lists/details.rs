@@ -72,6 +72,7 @@ fn show(details: &SubjectDetails) -> api::SubjectDetails<'_> {
         own_level: details.level.map(|_| details.own.level),
         own_mode: details.mode.map(|_| details.own.mode),
         owners: details.owners.clone(),
+        configured_owner: details.configured_owner.clone(),
         aliased: details.is_alias,
     }
 }
