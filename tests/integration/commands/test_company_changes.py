@@ -7,6 +7,7 @@ from collections import Counter
 
 import pytest
 
+from support.browsing import Browser
 from support.environments import MONEY, PROD, STAGING, make_company, names
 from support.registry import Registry, quoted, record, until
 
@@ -117,7 +118,9 @@ def test_a_deprecation_reaches_its_importers(asker, admin, tmp_path):
     behind = [one for one in asker.live(PROD) if one.name.startswith("orders") and one.money == "cents"]
     assert sorted(one.qualified for one in asker.live(PROD) if one.qualified in warning) == names(behind)
 
-    page = asker.registry.page(f"subject?subject={quoted(behind[0].qualified)}")
+    browser = Browser(asker.url)
+    browser.sign_in(asker.key)
+    page = browser.send("GET", f"/ui/subject?subject={quoted(behind[0].qualified)}").text
     assert "which is deprecated" in page and "use version 2 before 2027-04-01" in page
 
 

@@ -41,7 +41,16 @@ def test_a_project_sets_its_owner_without_a_new_version(online, tmp_path):
     assert "changes: 0" in said(online("push"))
     summary = registry.get("/subjects/orders")
     assert (summary["owners"], summary["versions"]) == (["store"], [1])
-    assert "store" in registry.page("/ui/subject?subject=orders")
+    assert "store" in registry.page("subject?subject=orders")
+
+
+def test_a_project_sets_no_owner_on_an_alias(online, tmp_path):
+    registry = Registry(online.url)
+    registry.register("carts", record("Order", id="int"))
+    registry.do("PUT", "/config/orders", {"alias": "carts"})
+    write(tmp_path, {"order.avsc": record("Order", id="int"), "registrar.toml": 'owner = "shop"\n' + ENTRY})
+    assert "the owner shop would have no effect" in said(online("push"), 3)
+    assert "owner" not in registry.get("/config/orders?stored=true")
 
 
 def test_confluents_client_reads_and_keeps_an_owner_and_a_note(online):
@@ -57,6 +66,44 @@ def test_confluents_client_reads_and_keeps_an_owner_and_a_note(online):
     assert registry.get("/config/orders")["owner"] == "shop"
 
 
+@pytest.mark.parametrize("request_line", [("PUT", "/config/orders", {"owner": "shop"}), ("POST", "/subjects/orders/versions/1/deprecate", {"note": "Use carts"})], ids=["owner", "note"])
+def test_a_bundle_with_an_owner_or_a_note_has_the_version_that_earlier_releases_refuse(online, tmp_path, request_line):
+    def version_of_bundle(name):
+        said(online("export", "--bundle", name))
+        return json.loads((tmp_path / name).read_text().splitlines()[0])["version"]
+
+    registry = Registry(online.url)
+    registry.register("orders", record("Order"))
+    assert version_of_bundle("before") < 3
+    registry.do(*request_line)
+    assert version_of_bundle("after") == 3
+
+
+def test_a_backup_has_owners_and_notes(serve, registrar, tmp_path):
+    with serve("--data", tmp_path / "data") as server:
+        source = Registry(server.url)
+        source.register("orders", record("Order"))
+        source.do("PUT", "/config", {"owner": "shop"})
+        source.do("POST", "/subjects/orders/versions/1/deprecate", {"note": "Use carts"})
+    said(registrar("backup", "--data", "data", "copy"))
+    copy = Registry(serve("--data", tmp_path / "copy").url)
+    assert (copy.get("/subjects/orders")["owners"], copy.get("/subjects/orders/versions/1/state")["note"]) == (["shop"], "Use carts")
+
+
+def test_diff_and_pull_show_a_configured_owner(online, tmp_path):
+    registry = Registry(online.url)
+    for subject, owner in ("orders", "shop"), (":.staging:orders", "store"):
+        registry.register(subject, record("Order"))
+        registry.do("PUT", f"/config/{subject}", {"owner": owner})
+    [line] = [line for line in said(online("diff", ":.staging:", ":.:", "--exit-code"), 3).splitlines() if "(owner)" in line]
+    assert line.index("store") < line.index("shop")
+
+    assert "the owner of orders is in the registry's configuration" in said(online("pull", "ord*"))
+    project = tmp_path / "registrar.toml"
+    project.write_text('owner = "earlier"\n' + project.read_text())
+    assert "the registry has the owner shop for orders, which `push` would replace" in said(online("pull", "ord*"))
+
+
 @pytest.mark.parametrize("form", ["bundle", "folder"])
 def test_a_copy_has_owners_and_notes(online, serve, registrar, form):
     source, copy = Registry(online.url), Registry(serve().url)
@@ -69,7 +116,8 @@ def test_a_copy_has_owners_and_notes(online, serve, registrar, form):
 
 
 def test_an_exporter_follows_a_changed_note(serve):
-    source, copy = Registry(serve().url), Registry(serve().url)
+    copy = Registry(serve().url)
+    source = Registry(serve(env={"REGISTRAR_EXPORTER_DESTINATIONS": copy.url}).url)
     source.register("orders", record("Order"))
     source.export(copy.url)
     for note in "Use carts", "Use baskets", None:
@@ -89,6 +137,28 @@ def test_a_selection_covers_indirect_imports_and_says_what_it_cannot_judge(keyed
     for terms, expected in ("-tag:PII", ["team-room"]), ("tag:PII", []), ("tag:OTHER", []):
         done = team("subjects", "--where", terms)
         assert done.stdout.split() == expected and "cannot judge 2 subjects" in done.stderr and "address" not in done.stderr
+
+
+def test_a_forbidding_policy_is_said_to_limit_a_list_and_a_plan(keyed):
+    admin = keyed("admin", "administrator")
+    for name in "orders", "payroll", "salary":
+        admin.registry.register(name, record("Event"))
+    assert admin("subjects").stderr == ""
+
+    forbid = 'forbid (principal, action == Action::"{}", resource is Subject) when {{ resource.name == "{}" }};'.format
+    admin.registry.do("PUT", "/x/policy", {"cedar": forbid("readSubject", "salary") + forbid("deleteSubject", "payroll")})
+    done = admin("subjects")
+    assert done.stdout.split() == ["orders", "payroll"] and "only the subjects that you may read" in done.stderr
+    assert "payroll  stays: you lack the permission deleteSubject" in said(admin("delete", "--subject", "*"), 3)
+
+
+def test_a_list_of_fetches_says_that_it_is_cut(keyed):
+    admin = keyed("admin", "administrator")
+    for number in range(751):
+        version = admin.registry.do("POST", f"/subjects/s{number}/versions", {"schema": json.dumps(record(f"Event{number}"))})
+        for path in f"ids/{version['id']}", f"ids/{version['id']}?subject=s{number}", f"guids/{version['guid']}":
+            admin.registry.get(f"/schemas/{path}")
+    until(lambda: "more fetches than the registry lists" in admin("usage", "--principal", "admin").stderr)
 
 
 def test_usage_names_a_subject_only_if_the_request_did(keyed):
@@ -137,6 +207,15 @@ def test_a_promotion_creates_the_imported_types(online, serve, registrar, tmp_pa
     for subject in "orders", "Money", "Currency":
         copies = [one.get(f"/subjects/{subject}/versions/1") for one in (source, target)]
         assert len({(copy["schema"], json.dumps(copy.get("references"))) for copy in copies}) == 1
+
+
+def test_a_pull_that_records_no_references_says_so(online):
+    source = Registry(online.url)
+    source.register("Money", record("Money", unit="string"))
+    source.register("Order", record("Order", total="Money"), references=[reference("Money", "Money")])
+    assert "the Avro references of Order are not in registrar.toml" in said(online("pull", "Order", "--to", "named"))
+    for words in ["Order", "--keep-references", "--to", "kept"], ["Ord*", "--to", "tree"]:
+        assert "Avro references" not in said(online("pull", *words))
 
 
 def test_a_promotion_that_cannot_keep_a_reference_says_so(online, serve, registrar, tmp_path):

@@ -1,7 +1,9 @@
 //! Lets pulled Avro files refer to the files of their shared types, as `--keep-references` asks.
 
+use super::destination::Destination;
 use super::{Pull, PulledFile};
 use crate::files::input::Syntax;
+use crate::project::config::PROJECT_FILE;
 use crate::review::count_and_name;
 use registrar_formats::advice::{Links, links};
 use registrar_model::SchemaType;
@@ -93,6 +95,29 @@ impl Pull<'_> {
             if let Some(text) = file.referring_text.take() {
                 file.text = text;
             }
+        }
+    }
+
+    /// Notes the selected Avro subjects that a push would register elsewhere without their references, because the
+    /// project does not record those. A file that would also lose its subject has a warning with the same remedy.
+    pub(super) fn note_unrecorded_references(&self, destination: &Destination) {
+        if self.keeps_references {
+            return;
+        }
+        let mut subjects = BTreeSet::new();
+        for (path, file) in self.files.iter().filter(|(_, file)| file.referring_text.is_some() && !file.is_kept) {
+            let settings = destination.search.project.settings(&destination.folder.join(path), &destination.folder);
+            let is_unrecorded = settings.is_own() && settings.inline.is_none() && settings.pulled_references.is_empty();
+            if is_unrecorded && destination.is_pushed(&file.file) && destination.keeps_subjects(file) {
+                subjects.extend(file.subjects.iter().filter(|subject| self.selection.contains(*subject)));
+            }
+        }
+
+        if !subjects.is_empty() {
+            self.reporter.note(&format!(
+                "the Avro references of {} are not in {PROJECT_FILE}, so a push to another context or registry has none; to keep them, pull with --keep-references, or with a pattern into an empty folder",
+                count_and_name(&Vec::from_iter(subjects), "subjects", self.reporter)
+            ));
         }
     }
 

@@ -34,6 +34,11 @@ impl Pull<'_> {
                 }
             };
 
+        self.owners = configs
+            .iter()
+            .filter_map(|(subject, config)| Some((subject.clone(), config.owner()?.to_owned())))
+            .collect();
+
         for (path, file) in &mut self.files {
             let checks: Vec<_> =
                 file.subjects.iter().filter_map(|subject| Some(configs.get(subject)?.checks())).collect();

@@ -11,6 +11,7 @@ mod existing_files;
 mod fetching;
 mod levels;
 mod names;
+mod owners;
 mod refresh;
 mod rules;
 mod shared_versions;
@@ -107,6 +108,8 @@ pub struct Pull<'a> {
     selection: HashSet<String>,
     /// The metadata and rules of each selected subject, which are empty for most.
     contracts: BTreeMap<String, ContractTables>,
+    /// The option `owner` of the pulled subjects that have one, if their configurations have been read.
+    owners: BTreeMap<String, String>,
     is_tree: bool,
     keeps_references: bool,
     /// Whether the user has asked for a version other than `latest`. Such a pull is not an update of the project.
@@ -220,6 +223,7 @@ impl<'a> Pull<'a> {
             asked: Vec::new(),
             selection: HashSet::new(),
             contracts: BTreeMap::new(),
+            owners: BTreeMap::new(),
             is_tree: options.is_tree,
             keeps_references: options.keeps_references,
             has_numbered_version: false,

@@ -14,8 +14,7 @@ use crate::project::subjects::record_of;
 use crate::review::{GroupedWarnings, count_and_name};
 use registrar_client::{Failure, Reporter};
 use registrar_formats::advice::links;
-use registrar_model::SchemaType;
-use registrar_model::Subject;
+use registrar_model::{SchemaType, Subject};
 use registrar_text::name_some;
 use serde::Deserialize;
 use std::collections::{BTreeMap, HashSet};
@@ -109,7 +108,7 @@ impl Destination {
 
     /// Returns whether a pulled file needs no new rule in `registrar.toml`. That holds if a push would leave the file
     /// out, or would register it under the subjects that it came from.
-    fn keeps_subjects(&self, pulled: &PulledFile) -> bool {
+    pub(super) fn keeps_subjects(&self, pulled: &PulledFile) -> bool {
         let project = &self.search.project;
         let file = self.folder.join(&pulled.file);
         let root = project.roots().iter().filter(|root| file.starts_with(root)).max();

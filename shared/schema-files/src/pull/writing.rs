@@ -114,7 +114,9 @@ impl Pull<'_> {
         }
         self.warn_of_whole_files();
         self.warn_of_unrecorded_contracts(&destination);
+        self.note_unrecorded_references(&destination);
         self.warn_of_other_levels(&destination);
+        self.report_configured_owners(&destination);
 
         if let Some((path, text)) = rules {
             self.add_own_text(relative(&path, &real_path(folder)?), "rules", &text);

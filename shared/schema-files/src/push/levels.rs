@@ -9,14 +9,17 @@ use registrar_client::Failure;
 use registrar_client::view::ScopeConfig;
 use registrar_model::Level;
 
-/// Returns the refusal of a level or a policy that an alias is `wanted` to have, and that its target lacks. A registry judges by the settings of the
-/// alias's target, which may be another team's subject.
+/// Returns the refusal of a level, a policy or an owner that an alias is `wanted` to have, and that its target lacks. A
+/// registry judges by the settings of the alias's target, which may be another team's subject.
 pub(super) fn refusal_of_alias_settings(stored: &StoredSubject, wanted: &Settings) -> Option<Finding> {
     let target = stored.alias_of.as_ref().filter(|_| stored.config.is_ok())?;
     let level =
         wanted.level.filter(|level| stored.level() != Some(*level)).map(|level| format!("level {}", level.name()));
     let policy = wanted.policy.filter(|policy| stored.policy() != Some(*policy));
-    let settings: Vec<_> = level.into_iter().chain(policy.map(|policy| format!("policy {}", policy.name()))).collect();
+    let policy = policy.map(|policy| format!("policy {}", policy.name()));
+    let owner_of_target = stored.config.as_ref().ok().and_then(ScopeConfig::owner);
+    let owner = wanted.owner.as_deref().filter(|owner| owner_of_target != Some(*owner));
+    let settings: Vec<_> = [level, policy, owner.map(|owner| format!("owner {owner}"))].into_iter().flatten().collect();
     let why = format!(
         "{} is an alias of {target}, so the {} would have no effect; give {target} the same with `registrar config`, or name {target} as the subject in {PROJECT_FILE}",
         stored.asked,
