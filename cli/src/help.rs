@@ -101,7 +101,11 @@ mod tests {
         let examples: Vec<_> = help.lines().map(str::trim).filter(|line| line.starts_with(&name)).collect();
         assert!(!examples.is_empty(), "{name} has no example");
         for example in examples {
-            let words = example.split(' ').take_while(|word| *word != ">").map(|word| word.trim_matches('\''));
+            // Every second part is between quotes.
+            let parts = example.split('\'').enumerate();
+            let words =
+                parts.flat_map(|(at, part)| if at % 2 == 1 { vec![part] } else { part.split_whitespace().collect() });
+            let words = words.take_while(|word| *word != ">");
             Cli::command()
                 .try_get_matches_from(spelling::canonical(words.map(Into::into)))
                 .unwrap_or_else(|error| panic!("{example}: {error}"));
