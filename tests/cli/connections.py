@@ -74,13 +74,13 @@ def answers_and_retries():
         ("keys list", [NO_ROUTE], 7, "needs a registrar"),
         ("auth explain --action readServer", [(404, "<html>")], 7, "needs a registrar"),
         ("backup copy", [], 7, "needs a registrar"),
-        ("subjects", [(200, ["a"]), (200, ["b\x1b"]), EMPTY], 0, "a\nb \n"),
-        ("subjects", [(200, [], ("Link", '<?cursor=x>; rel="next"')), (200, ["b"])], 0, "b\n"),
+        ("subjects", [(200, ["a"]), (200, ["b\x1b"]), EMPTY, NO_ROUTE], 0, "a\nb \n"),
+        ("subjects", [(200, [], ("Link", '<?cursor=x>; rel="next"')), (200, ["b"]), NO_ROUTE], 0, "b\n"),
     ):
         with scripted(*answers) as (url, seen):
             done = registrar(*line.split(), "--url", url)
         checks.true((done.returncode, len(seen)) == (status, len(answers)) and shown in done.stdout + done.stderr, "%s: %r" % (line, shown), repr(done))
-    with scripted(BUSY) as (busy, refused), scripted((200, ["a"]), EMPTY) as (url, seen):
+    with scripted(BUSY) as (busy, refused), scripted((200, ["a"]), EMPTY, NO_ROUTE) as (url, seen):
         done = registrar("subjects", "--retries", "0", "--url", ",".join([NOBODY, busy, url]))
     checks.equal((done.stdout, len(refused), seen[1].path), ("a\n", 1, "/subjects?deleted=false&offset=1"), "the URL that answers is kept")
 

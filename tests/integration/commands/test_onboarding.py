@@ -72,7 +72,7 @@ def test_a_terminal_gets_more_than_a_pipe(orders):
 
 
 def test_a_search_shows_whole_terms_and_the_exact_name_first(orders):
-    assert said(orders("search", "trace_id")).endswith(" Span.trace_id,Span.parent_trace_id\n")
+    assert said(orders("search", "trace_id")).endswith(" Span.trace_id,Span.parent_trace_id  -\n")
     anchor = re.search(r'#(n\w+)"><code>Span.trace_id', page(orders, "subjects?q=trace_id"))[1]
     assert f'id="{anchor}"' in page(orders, "subject?subject=orders-value")
 

@@ -119,7 +119,7 @@ def test_a_rule_names_what_it_misses(online):
 
 
 def test_a_refused_option_changes_nothing(online):
-    assert "no option owner" in said(online("config", "a", "--set", "owner=x", "--level", "FULL"), 2)
+    assert "no option steward" in said(online("config", "a", "--set", "steward=x", "--level", "FULL"), 2)
     assert Http(online.url).get("/config/a").status == 404
 
 
