@@ -10,7 +10,7 @@ use registrar_model::{Level, SchemaContent, SchemaType};
 use serde_json::{Value, json};
 
 use crate::support::vector_files::vectors;
-use crate::support::vectors::references;
+use crate::support::vectors::items;
 
 /// A compatibility vector's schemas: the old one as it was sent and as it is stored, and the new one.
 struct Change {
@@ -19,16 +19,24 @@ struct Change {
     new: Schema,
 }
 
+/// Returns the text of a schema, which a vector of JSON Schema has as a JSON value.
+fn text(schema: &Value) -> String {
+    schema.as_str().map_or_else(|| schema.to_string(), str::to_owned)
+}
+
+fn references(row: &Value, key: &str) -> Vec<NamedText> {
+    items(row, key).iter().map(|one| NamedText { name: text(&one["name"]), text: text(&one["schema"]) }).collect()
+}
+
 fn change(schema_type: SchemaType, row: &Value) -> Option<Change> {
-    let text = |key| row[key].as_str().map_or_else(|| row[key].to_string(), str::to_owned);
     let read = |text: &str, references: &[NamedText]| parse(schema_type, text, references, Strictness::Existing).ok();
     let (old, new) = if schema_type == SchemaType::Json { ("original", "update") } else { ("writer", "reader") };
     let old_references =
         references(row, if row["writer_references"].is_array() { "writer_references" } else { "references" });
 
-    let sent = read(&text(old), &old_references).filter(|sent| sent.validate(false).is_ok())?.as_stored()?;
+    let sent = read(&text(&row[old]), &old_references).filter(|sent| sent.validate(false).is_ok())?.as_stored()?;
     let stored = read(sent.text(), &old_references)?;
-    Some(Change { sent, stored, new: read(&text(new), &references(row, "references"))? })
+    Some(Change { sent, stored, new: read(&text(&row[new]), &references(row, "references"))? })
 }
 
 fn changes() -> Vec<Change> {
