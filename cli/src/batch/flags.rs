@@ -74,7 +74,7 @@ impl BatchFlags {
         client.extension(subject_lists::details().with("limit", 1)).await?;
 
         let selection = criteria.select(client, &resolver).await?;
-        let details = criteria.details(client, &selection, subject_lists::details()).await?;
+        let details = criteria.details(client, &selection, subject_lists::details_with_owners()).await?;
         rights::note_if_limited(client, Action::ReadSubject).await;
         // From here on, each subject is named in full.
         client.keep_to_default_context();

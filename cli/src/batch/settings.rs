@@ -52,7 +52,7 @@ async fn config_step(client: &RegistryClient, details: &Details, change: Option<
             Step { binding: json!(own).to_string(), ..Step::new(details, outcome) }
         }
         Some(change) => {
-            let differences = differences(&own, change);
+            let differences = differences(details, &own, change);
             if differences.is_empty() {
                 return Ok(Step::new(details, Outcome::Done));
             }
@@ -67,16 +67,23 @@ async fn config_step(client: &RegistryClient, details: &Details, change: Option<
 }
 
 /// Returns words such as `owner unset to payments` for each option of `change` that a subject's `own` ones lack.
-fn differences(own: &Options, change: &Options) -> Vec<String> {
+fn differences(details: &Details, own: &Options, change: &Options) -> Vec<String> {
     let mut differences = Vec::new();
     for (name, new) in change {
         // A response has another name for the level than a request.
         let name = if name == "compatibility" { "compatibilityLevel" } else { name };
         let old = own.get(name).unwrap_or(&Value::Null);
         let new = if new == "" { &Value::Null } else { new };
-        if old != new {
-            differences.push(format!("{name} {} to {}", brief(old), brief(new)));
+        if old == new {
+            continue;
         }
+
+        // A subject without the option may still have an owner, which the change replaces.
+        let old = match details.owners.iter().flatten().next() {
+            Some(owner) if name == "owner" && old.is_null() => format!("{owner} (inherited or from metadata)"),
+            _ => brief(old),
+        };
+        differences.push(format!("{name} {old} to {}", brief(new)));
     }
     differences
 }

@@ -124,6 +124,15 @@ def test_deprecating_all_versions_leaves_a_disabled_one(online, registry):
     assert [(row["state"], row["note"]) for row in rows] == [("DEPRECATED", "Gone soon"), ("DISABLED", None)]
 
 
+def test_a_plan_names_the_owners_that_it_replaces(online, registry):
+    registry.register("team-a", record("Event"), metadata={"properties": {"owner": "old"}})
+    for name in "team-b", "team-c":
+        registry.register(name, record("Event"))
+    registry.do("PUT", "/config/team-b", {"owner": "own"})
+    plan = json.loads(online("config", "--subject", "team-*", "--owner", "new", "--dry-run", "--json").stdout)["plan"]
+    assert [step["detail"] for step in plan] == ["owner old (inherited or from metadata) to new", "owner own to new", "owner unset to new"]
+
+
 def test_a_reset_names_every_option_that_it_removes(online, registry):
     for name in NAMES[:2]:
         registry.do("PUT", f"/config/{name}", {"compatibility": "NONE", "owner": "a"})
