@@ -56,7 +56,7 @@ REQUESTS = [
         ("subjects --details", 200),
         (f"referrers {MONEY} --importers", 150),
         ("diff :.staging: :.:", 1000),
-        ("audit --where owner:team-payments --from 0 --limit 10000", 500),
+        ("audit --where owner:team-payments --from 0 --limit 10000", 700),
         ("pull --where owner:team-payments", 3000),
         ("config --level FULL_TRANSITIVE --dry-run", 2000),
         ("subjects --group-by owner", 200),

@@ -10,6 +10,9 @@ use registrar_harness::{Usage, is_long_run};
 
 /// Two items of up to 1 KB, in a transaction.
 const EVENT_UNITS: f64 = 4.0;
+/// The most round trips and read units that an event takes to find the owner in a small version, and in one of 700 KB.
+const OWNER_READ: (usize, f64) = (1, 1.0);
+const OWNER_READ_IN_CHUNKS: (usize, f64) = (3, 200.0);
 /// One copy of the key and one of the epoch.
 const ACCESS_UNITS: f64 = 2.0;
 /// The sample has one of this many operations. The suite `bench` measures all.
@@ -46,18 +49,36 @@ async fn additions(row: &Row) -> [(&'static str, Cost, Cost); 4] {
     cached.auth.cache_seconds = 60;
     let of = async |kind, options| Box::pin(row.measure(kind, options)).await.usage;
     let audited = row.measure(DynamoDb, open.clone()).await;
-    let events = (0, 0.0, EVENT_UNITS * f64::from(u32::try_from(audited.events).unwrap()));
+    let unaudited = of(DynamoDb, bare).await;
+    let event_count = f64::from(u32::try_from(audited.events).unwrap());
+    let (most_rounds, most_reads) = owner_read(row);
+    let events = (
+        audited.usage.rounds.saturating_sub(unaudited.rounds).min(most_rounds * audited.events),
+        (audited.usage.read_units - unaudited.read_units).clamp(0.0, most_reads * event_count),
+        EVENT_UNITS * event_count,
+    );
     let is_public = PUBLIC.contains(&row.ask.request().uri().path());
     // The key is read before a write or a scan, and beside any other read.
     let rounds = usize::from(!audited.reads_first || row.scans);
     let access = if is_public { Cost::default() } else { (rounds, ACCESS_UNITS, 0.0) };
     let cost = |usage: &Usage| plus(usage, Cost::default());
     [
-        ("audit", cost(&audited.usage), plus(&of(DynamoDb, bare).await, events)),
+        ("audit", cost(&audited.usage), plus(&unaudited, events)),
         ("keys", cost(&of(DynamoDb, closed.clone()).await), plus(&audited.usage, access)),
         ("cached keys", cost(&of(DynamoDb, cached).await), cost(&audited.usage)),
         ("keys over a folder", cost(&of(Embedded, closed).await), cost(&of(Embedded, open).await)),
     ]
+}
+
+/// Returns the most that an event may read to name the subject's owner. A registration has the version at hand.
+fn owner_read(row: &Row) -> (usize, f64) {
+    if row.operations == ["register"] {
+        (0, 0.0)
+    } else if row.name.contains("chunks") {
+        OWNER_READ_IN_CHUNKS
+    } else {
+        OWNER_READ
+    }
 }
 
 fn plus(usage: &Usage, (rounds, reads, writes): Cost) -> Cost {
