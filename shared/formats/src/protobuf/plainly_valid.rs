@@ -168,7 +168,7 @@ mod tests {
 
     #[test]
     fn ordinary_files_are_recognized() {
-        for path in ["google/protobuf/struct.proto", "google/protobuf/api.proto", "google/type/datetime.proto"] {
+        for path in ["google/protobuf/type.proto", "google/protobuf/api.proto", "google/type/datetime.proto"] {
             assert!(is_recognized(built_in_text(path).unwrap()), "{path}");
         }
         assert!(is_recognized(
