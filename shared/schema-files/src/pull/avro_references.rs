@@ -94,6 +94,7 @@ impl Pull<'_> {
         for file in self.files.values_mut().filter(|file| referring.contains(&file.source)) {
             if let Some(text) = file.referring_text.take() {
                 file.text = text;
+                file.embedded_types = Some(Vec::new());
             }
         }
     }
@@ -105,9 +106,11 @@ impl Pull<'_> {
             return;
         }
         let mut subjects = BTreeSet::new();
-        for (path, file) in self.files.iter().filter(|(_, file)| file.referring_text.is_some() && !file.is_kept) {
+        for (path, file) in self.files.iter().filter(|(_, file)| !file.is_kept) {
             let settings = destination.search.project.settings(&destination.folder.join(path), &destination.folder);
-            let is_unrecorded = settings.is_own() && settings.inline.is_none() && settings.pulled_references.is_empty();
+            let lacks_type =
+                file.embedded_types.iter().flatten().any(|name| !settings.pulled_references.contains(name));
+            let is_unrecorded = settings.is_own() && settings.inline.is_none() && lacks_type;
             if is_unrecorded && destination.is_pushed(&file.file) && destination.keeps_subjects(file) {
                 subjects.extend(file.subjects.iter().filter(|subject| self.selection.contains(*subject)));
             }

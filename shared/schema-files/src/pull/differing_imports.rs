@@ -25,6 +25,7 @@ impl Pull<'_> {
                 registrar_text::read(&target, MAX_BYTES).map_err(|error| format!("{}: {error}", shown(&target)))?;
             pulled.is_kept = true;
             if text != pulled.text {
+                pulled.embedded_types = None;
                 paths.insert(path.clone());
                 by_subject.extend(pulled.subjects.iter().map(|subject| (subject.clone(), text.clone())));
             }

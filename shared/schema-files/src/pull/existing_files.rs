@@ -46,6 +46,9 @@ impl Pull<'_> {
             if local.own.text != pulled.text {
                 let version = registered::numbered(self.client, &pulled.subject, pulled.version).await?;
                 pulled.is_kept = is_up_to_date(&local, &version)?;
+                if pulled.is_kept {
+                    pulled.embedded_types = Some(pulled.types_inside(&local.own));
+                }
             }
         }
         Ok(())

@@ -64,6 +64,7 @@ impl Pull<'_> {
             format!("{}@{}", Reference::from(reference.clone()).target(subject.context()), reference.version)
         };
         let has_avro_references = schema.schema_type == SchemaType::Avro && !response.references.is_empty();
+        let referenced_types = if has_avro_references { schema.links.needed.clone() } else { Vec::new() };
 
         Ok(PulledFile {
             source,
@@ -72,6 +73,8 @@ impl Pull<'_> {
             version: response.version.unwrap_or_default(),
             imported_sources: response.references.iter().map(source_of).collect(),
             referring_text: has_avro_references.then(|| format!("{}\n", indented(&schema.text).trim_end())),
+            embedded_types: Some(referenced_types.clone()),
+            referenced_types,
             text: self.file_text(schema, subject, response.references).await?,
             ..PulledFile::default()
         })

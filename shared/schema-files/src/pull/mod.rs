@@ -68,6 +68,13 @@ pub struct PulledFile {
     /// The registered text of an Avro schema with references, as long as `text` has their types inside instead.
     #[serde(skip)]
     referring_text: Option<String>,
+    /// The Avro types that the registered version refers to directly.
+    #[serde(skip)]
+    referenced_types: Vec<String>,
+    /// Those of the referenced types that the file has inside after the pull. It is `None` if the file is not known to
+    /// have the pulled version, so that its entry keeps its `pulled_references`.
+    #[serde(skip)]
+    embedded_types: Option<Vec<String>>,
     /// The level and policy of the file's subjects, or `None` if they have not been read.
     #[serde(skip)]
     checks: Option<PulledChecks>,
@@ -80,6 +87,11 @@ impl PulledFile {
                 self.subjects.push(subject.clone());
             }
         }
+    }
+
+    /// Returns the referenced types that `local` has inside, which is an existing file with the same meaning.
+    fn types_inside(&self, local: &SchemaText) -> Vec<String> {
+        if local.links.needed.is_empty() { self.referenced_types.clone() } else { Vec::new() }
     }
 
     fn take_text_of(&mut self, other: &Self) {

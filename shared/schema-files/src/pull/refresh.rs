@@ -166,12 +166,15 @@ impl Pull<'_> {
                 continue;
             };
 
+            let is_first_subject = position == 0;
             let Some(version) = self.read_if_different(pulled, &schema).await? else {
+                if is_first_subject {
+                    file.embedded_types = self.types_in_equal_file(node, subject, pulled);
+                }
                 file.subjects.push(subject.clone());
                 continue;
             };
 
-            let is_first_subject = position == 0;
             if !is_first_subject && node.has_listed_subjects {
                 detached_subjects.insert(subject.clone());
                 continue;
@@ -181,6 +184,8 @@ impl Pull<'_> {
             if is_first_subject && can_take_text_of(node, &version) {
                 refuse_lost_tags(node, subject, &version)?;
                 file.text = refreshed_text(&node.schema, &version, pulled);
+                file.embedded_types =
+                    if file.text == pulled.text { pulled.embedded_types.clone() } else { Some(Vec::new()) };
                 file.is_kept = false;
                 schema = version;
             } else {
@@ -188,6 +193,15 @@ impl Pull<'_> {
             }
         }
         Ok(file)
+    }
+
+    /// Returns the referenced types inside a project's file that needs no update. Returns `None` if the file is none
+    /// that a pull writes, or if `pulled` is a mere import, and so may be an older version than the file has.
+    fn types_in_equal_file(&self, node: &SchemaNode, subject: &str, pulled: &PulledFile) -> Option<Vec<String>> {
+        let local_text = &node.schema.own;
+        let is_that_version = self.selection.contains(subject) || pulled.text == local_text.text;
+        let is_plain = !local_text.is_converted() && node.settings.version.is_none();
+        (is_that_version && is_plain).then(|| pulled.types_inside(local_text))
     }
 
     fn warn_of_difference(&self, subject: &str, file_label: &str) {

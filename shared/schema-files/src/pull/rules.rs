@@ -13,8 +13,7 @@ use crate::project::config::{Names, PROJECT_FILE, Project, PulledRules};
 use crate::project::subjects::record_of;
 use crate::review::{GroupedWarnings, count_and_name};
 use registrar_client::{Failure, Reporter};
-use registrar_formats::advice::links;
-use registrar_model::{SchemaType, Subject};
+use registrar_model::Subject;
 use registrar_text::name_some;
 use serde::Deserialize;
 use std::collections::{BTreeMap, HashSet};
@@ -51,16 +50,16 @@ impl PulledFile {
             subjects: self.subjects.clone(),
             ownership,
             checks: self.checks.unwrap_or_default(),
-            references: self.embedded_types(),
+            references: self.embedded_types.clone().unwrap_or_default(),
             contracts,
         }
     }
 
-    /// Returns the Avro types that the registered version refers to, and that the file has inside.
-    fn embedded_types(&self) -> Vec<String> {
-        // A text that is no JSON uses nothing, and `push` reports it.
-        let needed = |text: &str| links(SchemaType::Avro, text).unwrap_or_default().needed;
-        self.referring_text.as_deref().map(needed).unwrap_or_default()
+    /// Returns the new `pulled_references` of this file's entry, or `None` if those stay. Only a selected subject or a
+    /// new text ends them, since an import may be an older version that had the same types without references.
+    fn new_references(&self, selection: &Selection) -> Option<&[String]> {
+        let may_end = !self.is_kept || self.subjects.iter().any(|subject| selection.contains_key(subject));
+        self.embedded_types.as_deref().filter(|types| may_end || !types.is_empty())
     }
 }
 
@@ -186,6 +185,13 @@ impl Destination {
         (may_create && top == self.folder) || files.iter().any(is_known)
     }
 
+    /// Returns whether a project's file has referenced types inside, but no rule that could record them.
+    fn needs_rule_for_references(&self, file: &PulledFile) -> bool {
+        file.is_of_project
+            && file.embedded_types.as_ref().is_some_and(|types| !types.is_empty())
+            && self.search.project.rule(&self.folder.join(&file.file), &self.folder).is_none()
+    }
+
     /// Returns the text of the existing `registrar.toml` with the rules that the pulled files need. A file that an
     /// author has edited only gets further rules at its end, and those only name subjects with their metadata and rules.
     fn extended_text(&self, files: &[&PulledFile], selection: &Selection) -> String {
@@ -201,10 +207,19 @@ impl Destination {
                     added.add_file(&file.file, rule);
                 }
             }
+            for file in files.iter().filter(|file| self.needs_rule_for_references(file)) {
+                added.add_file(&file.file, PulledRule { ownership: Ownership::Own, ..file.rule(selection) });
+            }
             rules.merge(added, &below);
 
-            for (file, checks) in files.iter().filter_map(|file| Some((file, file.checks?))) {
-                rules.set_checks(&relative(&self.folder.join(&file.file), top), checks, &file.embedded_types());
+            for file in files {
+                let path = relative(&self.folder.join(&file.file), top);
+                if let Some(checks) = file.checks {
+                    rules.set_checks(&path, checks);
+                }
+                if let Some(references) = file.new_references(selection) {
+                    rules.set_references(&path, references);
+                }
             }
             rules.set_contracts(selection);
             return rules.to_text();
@@ -217,10 +232,8 @@ impl Destination {
             let is_new_with_contract = !contracts.is_empty() && !file.is_of_project && self.is_pushed(&file.file);
             if is_new_with_contract || !self.keeps_subjects(file) {
                 let subjects = self.names_in_rule(&file.subjects);
-                added.add_file(
-                    &file.file,
-                    PulledRule { subjects, contracts, references: file.embedded_types(), ..PulledRule::default() },
-                );
+                let references = file.embedded_types.clone().unwrap_or_default();
+                added.add_file(&file.file, PulledRule { subjects, references, contracts, ..PulledRule::default() });
             }
         }
         let mut rules = PulledRules::default();

@@ -196,9 +196,15 @@ impl PulledRules {
     }
 
     /// Replaces the level and policy in the rule for the file at `path`, if it has a rule.
-    pub(crate) fn set_checks(&mut self, path: &str, checks: PulledChecks, references: &[String]) {
+    pub(crate) fn set_checks(&mut self, path: &str, checks: PulledChecks) {
         if let Some(rule) = self.subjects.get_mut(&pattern_of(path)) {
             rule.checks = checks;
+        }
+    }
+
+    /// Replaces the referenced Avro types in the rule for the file at `path`, if it has a rule.
+    pub(crate) fn set_references(&mut self, path: &str, references: &[String]) {
+        if let Some(rule) = self.subjects.get_mut(&pattern_of(path)) {
             references.clone_into(&mut rule.references);
         }
     }
