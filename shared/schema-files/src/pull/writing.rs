@@ -90,6 +90,8 @@ impl Pull<'_> {
         self.keep_equal_files(&destination).await?;
         if self.is_tree {
             self.read_checks(&destination).await;
+        } else {
+            self.read_overriding_owners().await;
         }
 
         // Every target is checked first, so that a refusal leaves the folder as it was.

@@ -42,6 +42,12 @@ impl ContractTables {
         self.metadata.is_none() && self.rules.is_none()
     }
 
+    /// Returns the owners that the metadata name. They count where no configuration names one.
+    pub(crate) fn owners(&self) -> Vec<String> {
+        let metadata = self.parsed().and_then(|parsed| parsed.metadata);
+        metadata.iter().flat_map(registrar_model::Metadata::owners).map(str::to_owned).collect()
+    }
+
     /// Returns the metadata and rules as a registry would store them, or `None` if they cannot be read.
     pub(crate) fn parsed(&self) -> Option<Rules> {
         Rules::from_json(&json!({"metadata": self.metadata, "ruleSet": self.rules})).ok()
