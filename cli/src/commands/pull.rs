@@ -45,15 +45,26 @@ pub(crate) struct Pull {
     server: ServerFlags,
 }
 
+/// Where the subject arguments come from. A message names only a pattern that the user has typed.
+#[derive(Clone, Copy)]
+enum PatternOrigin {
+    Typed,
+    /// The `*` that `--where` stands for without arguments.
+    Implied,
+}
+
 impl Pull {
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
-        if self.subjects.is_empty() {
+        let origin = if self.subjects.is_empty() {
             self.subjects.push(parse_version("*")?);
-        }
+            PatternOrigin::Implied
+        } else {
+            PatternOrigin::Typed
+        };
         let client = self.server.open().await?.with_reference_cache();
         let is_tree = self.subjects.iter().any(|(subject, _)| subject.has_star())
             && self.subjects.iter().all(|(_, version)| *version == VersionName::Latest);
-        let subjects = self.select(&client).await?;
+        let subjects = self.select(&client, origin).await?;
         if let Some(path) = &self.descriptor_set {
             return self.write_descriptor_set(&client, &subjects, path).await;
         }
@@ -73,14 +84,20 @@ impl Pull {
     }
 
     /// Returns the versions that the arguments name, without those of the subjects that `--where` leaves out.
-    async fn select(&self, client: &RegistryClient) -> Result<Vec<(String, VersionName)>, Failure> {
-        let mut subjects = expand_patterns(client, &self.project.resolver(client)?, &self.subjects).await?;
+    async fn select(
+        &self,
+        client: &RegistryClient,
+        origin: PatternOrigin,
+    ) -> Result<Vec<(String, VersionName)>, Failure> {
+        let resolver = self.project.resolver(client)?;
         let selected = self.terms.by_latest(client, Some(":*:")).await?;
+        let is_selected = |name: &str| selected.contains(&Subject::parse(name));
+        let mut subjects = expand_patterns(client, &resolver, &self.subjects, origin, is_selected).await?;
         selected.note_unjudged(subjects.iter().map(|(name, _)| Subject::parse(name)));
         if self.subjects.iter().any(|(subject, _)| subject.has_star()) {
             crate::subjects::rights::note_if_limited(client, registrar_access::Action::ReadSubject).await;
         }
-        subjects.retain(|(name, _)| selected.contains(&Subject::parse(name)));
+        subjects.retain(|(name, _)| is_selected(name));
         if subjects.is_empty() {
             return Err(
                 Exit::NotFound.because("--where selects none of these subjects; the pattern :*:* covers all contexts")
@@ -114,11 +131,14 @@ impl Pull {
 }
 
 /// Expands the subject arguments of `pull`: a name with `*` is replaced by the subjects that it matches, unless a
-/// subject has that very name. It fails if such a pattern matches no subject.
+/// subject has that very name. It fails if a typed pattern matches no subject. Of the subjects in other contexts, it
+/// names one for which `is_selected` holds.
 async fn expand_patterns(
     client: &RegistryClient,
     resolver: &SubjectResolver<'_>,
     arguments: &[(SubjectArgument, VersionName)],
+    origin: PatternOrigin,
+    is_selected: impl Fn(&str) -> bool,
 ) -> Result<Vec<(String, VersionName)>, Failure> {
     let mut subject_versions = Vec::new();
     for (subject, version) in arguments {
@@ -137,15 +157,22 @@ async fn expand_patterns(
         let glob_in_all_contexts = SubjectGlob(format!(":*:{}", glob.0));
         let matches_in_other_context =
             |name: &&String| name.starts_with(":.") && glob_in_all_contexts.matches(&Subject::parse(name));
-        if let Some(name) = names.iter().find(matches_in_other_context) {
-            note(&format!(
-                "{subject} leaves out other contexts, as in {name}; the pattern {} covers all",
-                glob_in_all_contexts.0
-            ));
+        if let Some(name) = names.iter().filter(matches_in_other_context).find(|name| is_selected(name.as_str())) {
+            let all = &glob_in_all_contexts.0;
+            note(&match origin {
+                PatternOrigin::Typed => {
+                    format!("{subject} leaves out other contexts, as in {name}; the pattern {all} covers all")
+                }
+                PatternOrigin::Implied => {
+                    format!(
+                        "--where also matches in other contexts, as in {name}; to pull those too, add the pattern '{all}'"
+                    )
+                }
+            });
         }
 
         names.retain(|name| if is_literal_name { *name == glob.0 } else { glob.matches(&Subject::parse(name)) });
-        if names.is_empty() {
+        if names.is_empty() && matches!(origin, PatternOrigin::Typed) {
             return Err(Exit::NotFound.because(format!("{subject} matches no subject")));
         }
         for name in names {
