@@ -1,16 +1,15 @@
 //! Plans to delete many subjects, each after those that import it.
 
 use super::Plan;
-use super::step::{Outcome, Step, steps_for};
-use crate::failure::{Exit, Failure};
-use crate::subjects::recent::recent_use;
+use super::step::{Fetches, Outcome, Step, steps_for};
+use crate::failure::Failure;
 use registrar_access::Action;
 use registrar_browse::{Details, ListedState, importers_call};
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::exposure::LatestChange;
 use registrar_model::Subject;
 use registrar_text::name_some;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// How subjects are deleted.
@@ -24,8 +23,7 @@ pub(crate) enum Deletion {
 struct Planner<'a> {
     client: &'a RegistryClient,
     deletion: Deletion,
-    /// Whether the registry may record usage. It is false once a request has shown that it does not.
-    records_usage: Cell<bool>,
+    fetches: Fetches,
     /// For each subject, the others that keep it from being deleted.
     importers: RefCell<HashMap<String, BTreeSet<String>>>,
 }
@@ -40,7 +38,7 @@ pub(crate) async fn plan<'a>(
         Deletion::Soft => &[Action::DeleteSubject],
         Deletion::Permanent => &[Action::DeleteSubject, Action::DeletePermanently],
     };
-    let planner = Planner { client, deletion, records_usage: Cell::new(true), importers: RefCell::default() };
+    let planner = Planner { client, deletion, fetches: Fetches::default(), importers: RefCell::default() };
     let mut steps =
         steps_for(client, subjects, actions, async |details: &Details| Box::pin(planner.step(details)).await).await?;
     order_by_imports(&mut steps, &planner.importers.into_inner());
@@ -76,13 +74,7 @@ impl Planner<'_> {
 
     /// Returns who has recently used a subject, and what its delete means for encryption.
     async fn warnings(&self, subject: &str) -> Result<Vec<String>, Failure> {
-        let mut warnings = Vec::new();
-        if self.records_usage.get() {
-            match recent_use(self.client, subject, &[]).await {
-                Err(failure) if failure.exit() == Exit::NeedsRegistrar => self.records_usage.set(false),
-                sentences => warnings = sentences?,
-            }
-        }
+        let mut warnings = self.fetches.of(self.client, subject, &[]).await?;
         warnings.extend(LatestChange::by_removal(self.client, &Subject::parse(subject), None).await?.warning);
         Ok(warnings)
     }

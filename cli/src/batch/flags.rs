@@ -76,6 +76,9 @@ impl BatchFlags {
         let selection = criteria.select(client, &resolver).await?;
         let details = criteria.details(client, &selection, subject_lists::details_with_owners()).await?;
         rights::note_if_limited(client, Action::ReadSubject).await;
+        if resolver.chosen().is_none() {
+            criteria.note_other_contexts(client, &selection).await;
+        }
         // From here on, each subject is named in full.
         client.keep_to_default_context();
         Ok(details)

@@ -18,6 +18,8 @@ pub(crate) struct Plan<'a> {
     /// The change that was asked for, whichever subjects it reaches.
     request: String,
     steps: Vec<Step>,
+    /// What the change does not achieve, although the user may expect it.
+    caveat: Option<&'static str>,
 }
 
 /// What has happened to the steps of a plan so far.
@@ -30,7 +32,11 @@ struct Progress<'a> {
 
 impl<'a> Plan<'a> {
     pub(super) fn new(client: &'a RegistryClient, request: String, steps: Vec<Step>) -> Self {
-        Self { client, request, steps }
+        Self { client, request, steps, caveat: None }
+    }
+
+    pub(super) fn with_caveat(self, caveat: Option<&'static str>) -> Self {
+        Self { caveat, ..self }
     }
 
     fn writes(&self) -> impl Iterator<Item = &Step> {
@@ -41,13 +47,13 @@ impl<'a> Plan<'a> {
         self.steps.iter().filter(|step| matches!(step.outcome, Outcome::Stays(_))).count()
     }
 
-    /// Returns the id of this change of `steps` in this registry. It is the same whether a step is done or not, so that
-    /// an interrupted run can be repeated as long as it selects the same subjects.
-    fn id_of<'s>(&self, steps: impl IntoIterator<Item = &'s Step>) -> String {
+    /// Returns the id of the `writes` in this registry. It covers the values that they replace, so it never approves
+    /// overwriting a later change. The rest of an interrupted run therefore has an id of its own.
+    fn id_of<'s>(&self, writes: impl IntoIterator<Item = &'s Step>) -> String {
         let mut hasher = DefaultHasher::new();
         (self.client.name(), &self.request).hash(&mut hasher);
-        for step in steps {
-            (&step.subject, &step.binding, matches!(step.outcome, Outcome::Stays(_))).hash(&mut hasher);
+        for step in writes {
+            (&step.subject, &step.binding, step.write().map(|write| &write.what)).hash(&mut hasher);
         }
         format!("{:012x}", hasher.finish() >> 16)
     }
@@ -58,12 +64,15 @@ impl<'a> Plan<'a> {
             return Err(Exit::NotFound.because("no subject is selected"));
         }
         output.show(&self.to_json(&Progress::default()), &self.to_text())?;
+        if let Some(caveat) = self.caveat {
+            note(caveat);
+        }
         let write_count = self.writes().count();
         let staying = self.staying_count();
         let done = self.steps.len() - write_count - staying;
         note(&format!("to change: {write_count}, already so: {done}, cannot be changed: {staying}"));
         if write_count > 0 {
-            note(&format!("to carry out this plan, repeat the command with --accept {}", self.id_of(&self.steps)));
+            note(&format!("to carry out this plan, repeat the command with --accept {}", self.id_of(self.writes())));
         }
         Ok(())
     }
@@ -80,8 +89,7 @@ impl<'a> Plan<'a> {
             return self.fail_if_some_stay();
         }
 
-        // An interrupted run offers the second id, because the subjects that it has changed may have left the selection.
-        if !approvals.contains(&self.id_of(&self.steps)) && !approvals.contains(&self.id_of(self.writes())) {
+        if !approvals.contains(&self.id_of(self.writes())) {
             self.show(output)?;
             let why = if has_id { "the plan has changed since that id was printed" } else { "this is only the plan" };
             return Err(Exit::Finding.because(format!("{why}; nothing is written")));
@@ -193,11 +201,7 @@ impl<'a> Plan<'a> {
             json!({"subject": step.subject, "action": action, "detail": detail, "warnings": step.warnings, "written": is_written})
         };
         let left: Vec<_> = self.writes().filter(|step| !written.contains(step.subject.as_str())).collect();
-        let accept = match (left.is_empty(), written.is_empty()) {
-            (true, _) => None,
-            (false, true) => Some(self.id_of(&self.steps)),
-            (false, false) => Some(self.id_of(left)),
-        };
+        let accept = (!left.is_empty()).then(|| self.id_of(left));
         json!({"plan": self.steps.iter().map(entry).collect::<Vec<_>>(), "written": written.len(), "accept": accept})
     }
 }

@@ -16,6 +16,9 @@ use serde_json::{Map, Value, json};
 
 type Options = Map<String, Value>;
 
+const FREEZE_CAVEAT: &str = "this does not stop new subjects that match; to stop them, freeze their whole context, or \
+                             forbid registerSchema for such names in a custom policy";
+
 /// Plans to set the options in `change` for each subject, or with `None` to remove its configuration.
 pub(crate) async fn plan_config<'a>(
     client: &'a RegistryClient,
@@ -58,7 +61,10 @@ async fn config_step(client: &RegistryClient, details: &Details, change: Option<
             }
             let call = calls::set(Setting::Config, subject, change.clone().into());
             let warnings = warnings_of(client, details, change).await?;
-            Step { warnings, ..Step::new(details, Outcome::write(differences.join(", "), vec![call])) }
+            // The plan shortens a long value, but its id must cover all of it.
+            let replaced: Vec<_> = change.keys().map(|name| own.get(name)).collect();
+            let binding = json!(replaced).to_string();
+            Step { binding, warnings, ..Step::new(details, Outcome::write(differences.join(", "), vec![call])) }
         }
     };
 
@@ -140,5 +146,6 @@ pub(crate) async fn plan_mode<'a>(
         Ok(Step::new(details, Outcome::write(what, vec![call])))
     };
     let steps = steps_for(client, subjects, &[Action::UpdateMode], step_of).await?;
-    Ok(Plan::new(client, format!("mode {wanted:?}"), steps))
+    let caveat = matches!(wanted, Some("READONLY" | "READONLY_OVERRIDE")).then_some(FREEZE_CAVEAT);
+    Ok(Plan::new(client, format!("mode {wanted:?}"), steps).with_caveat(caveat))
 }

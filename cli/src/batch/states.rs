@@ -1,7 +1,7 @@
 //! Plans to enable, deprecate or disable the versions of many subjects.
 
 use super::Plan;
-use super::step::{Outcome, Step, steps_for};
+use super::step::{Fetches, Outcome, Step, steps_for};
 use crate::failure::{Exit, Failure};
 use crate::subjects::VersionName;
 use registrar_access::Action;
@@ -48,13 +48,15 @@ pub(crate) async fn plan<'a>(
             "a repeated run would disable the next older versions too; give --version a number, or leave it out for all versions",
         ));
     }
-    let step_of = async |details: &Details| Box::pin(step(client, details, version, new)).await;
+    let fetches = Fetches::default();
+    let step_of = async |details: &Details| Box::pin(step(client, &fetches, details, version, new)).await;
     let steps = steps_for(client, subjects, &[Action::ChangeVersionState], step_of).await?;
     Ok(Plan::new(client, format!("state {version:?} {new:?}"), steps))
 }
 
 async fn step(
     client: &RegistryClient,
+    fetches: &Fetches,
     details: &Details,
     version: Option<VersionName>,
     new: NewState<'_>,
@@ -70,13 +72,22 @@ async fn step(
     }
 
     let mut changed = Vec::new();
+    let mut replaced = Vec::new();
     for &number in &meant {
-        let is_done = state_of(&summary, number) == new.state
-            && (new.note.is_none() || new.keeps(client.call(calls::state(&subject, number)).await?.note.as_deref()));
-        changed.extend((!is_done).then_some(number));
+        let state = state_of(&summary, number);
+        let note = if new.note.is_some() && state != VersionState::Enabled {
+            client.call(calls::state(&subject, number)).await?.note.as_deref().map(str::to_owned)
+        } else {
+            None
+        };
+        if state != new.state || !new.keeps(note.as_deref()) {
+            changed.push(number);
+            replaced.push((number, state, note));
+        }
     }
-    let binding = format!("{meant:?}");
-    let Some(&highest) = changed.last() else { return Ok(Step { binding, ..Step::new(details, Outcome::Done) }) };
+    let Some(&highest) = changed.last() else { return Ok(Step::new(details, Outcome::Done)) };
+    // The id must not approve the loss of a state or a note that was set after the plan.
+    let binding = format!("{replaced:?}");
 
     let ranges: VersionRanges = changed.iter().copied().collect();
     let what = format!("{} {ranges} to {}", ranges.noun(), new.state.name());
@@ -89,15 +100,21 @@ async fn step(
         LatestChange::default()
     };
 
+    let mut users = Vec::new();
+    if new.state != VersionState::Enabled {
+        users = affected::referrers(client, &subject, version.map(|one| one.to_string()), false).await?;
+        if disables && !users.is_empty() {
+            users.push(affected::DISABLED_IMPORT.to_owned());
+        }
+        users.extend(fetches.of(client, &details.subject, &changed).await?);
+    }
+
     // In this order, no older version is the latest in between.
     if !disables {
         changed.reverse();
     }
     let calls = changed.iter().map(|&number| change.permit(new.call(&subject, number)).read_as()).collect();
-    let mut warnings: Vec<_> = change.warning.into_iter().chain(change.note).collect();
-    if disables {
-        warnings.extend(affected::referrers(client, &subject, version.map(|one| one.to_string()), false).await?);
-    }
+    let warnings = change.warning.into_iter().chain(change.note).chain(users).collect();
     let step = Step { binding, warnings, ..Step::new(details, Outcome::write(what, calls)) };
     Ok(step.exposing(change.exposures.into_iter().map(|exposure| exposure.message)))
 }

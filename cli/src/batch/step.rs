@@ -1,6 +1,7 @@
 //! What a change of many subjects does to one of them.
 
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
+use crate::subjects::recent::recent_use;
 use crate::subjects::rights;
 use crate::terminal::Terminal;
 use registrar_access::Action;
@@ -8,13 +9,14 @@ use registrar_browse::Details;
 use registrar_client::{Call, RegistryClient, Workers};
 use registrar_model::Mode;
 use serde::de::IgnoredAny;
+use std::cell::Cell;
 
 pub(super) const WORKERS: Workers = Workers { count: Workers::USUAL, reporter: &Terminal::Normal };
 
 /// The part of a plan that is about one subject.
 pub(super) struct Step {
     pub(super) subject: String,
-    /// What the plan's id covers besides the subject's name, such as the versions that are meant.
+    /// What the plan's id covers besides the subject's name and the words of its change, such as the versions that are meant.
     pub(super) binding: String,
     pub(super) outcome: Outcome,
     /// What the user should know before approving the step.
@@ -63,6 +65,34 @@ impl Step {
 impl Outcome {
     pub(super) fn write(what: String, calls: Vec<Call<IgnoredAny>>) -> Self {
         Self::Write(Write { what, calls, wave: 0 })
+    }
+}
+
+/// Finds the recent fetches for the steps of one plan.
+#[derive(Default)]
+pub(super) struct Fetches {
+    /// Whether a request has shown that the registry records no usage.
+    are_unrecorded: Cell<bool>,
+}
+
+impl Fetches {
+    /// Returns the sentences of [`recent_use`], or none if the registry records no usage.
+    pub(super) async fn of(
+        &self,
+        client: &RegistryClient,
+        subject: &str,
+        versions: &[u32],
+    ) -> Result<Vec<String>, Failure> {
+        if self.are_unrecorded.get() {
+            return Ok(Vec::new());
+        }
+        match recent_use(client, subject, versions).await {
+            Err(failure) if failure.exit() == Exit::NeedsRegistrar => {
+                self.are_unrecorded.set(true);
+                Ok(Vec::new())
+            }
+            sentences => sentences,
+        }
     }
 }
 

@@ -8,6 +8,7 @@ use registrar_client::calls::Setting;
 use registrar_client::view::NOT_INHERITED;
 use registrar_explain::strict_contract::check_member;
 use registrar_model::{Level, Policy};
+use registrar_text::shell_word;
 use serde_json::{Map, Value};
 
 #[derive(Debug, Args)]
@@ -34,6 +35,9 @@ pub(crate) struct Config {
 impl Config {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let selects_many = self.scope.selects_many()?;
+        if !selects_many && !self.scope.has_argument() {
+            self.refuse_owner_as_filter()?;
+        }
         if self.dry_run && !selects_many {
             let Some(level) = self.level.filter(|_| self.set.is_empty() && self.owner.is_none()) else {
                 return Err(
@@ -62,6 +66,20 @@ impl Config {
                 &self.accept.approvals(),
             )
             .await
+    }
+
+    /// Fails for `--owner` beside another option. That reads like a selection, but would set both for a whole context.
+    fn refuse_owner_as_filter(&self) -> Result<(), Failure> {
+        let Some(owner) = self.owner.as_deref().filter(|_| self.level.is_some() || !self.set.is_empty()) else {
+            return Ok(());
+        };
+        Err(Exit::Usage.because(format!(
+            "nothing is changed, because --owner sets an owner, and selects nothing; to change this owner's subjects, write \
+             --where {} instead; to set the owner of a whole context too, name that context, as in `registrar config :.: --owner {}` \
+             for the default one",
+            shell_word(&format!("owner:{owner}")),
+            shell_word(owner)
+        )))
     }
 }
 

@@ -95,6 +95,11 @@ impl ScopeFlags {
         self.batch.is_given()
     }
 
+    /// Whether the argument names a subject or context.
+    pub(crate) fn has_argument(&self) -> bool {
+        self.subject.is_some()
+    }
+
     /// Runs `config` for the selected subjects. It sets `options`, or with `--reset` removes their configurations. Without
     /// `approvals`, it is a dry run.
     pub(crate) async fn configure_many(

@@ -3,13 +3,14 @@
 use super::{SubjectResolver, WhereFlag, no_effect};
 use crate::failure::Failure;
 use crate::output::note;
+use crate::review::hints::or_noted;
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_browse::{
     Details, DetailsFilter, ListedState, NameMatch, NameQuery, OwnSetting, details_by_name, details_by_prefix,
     is_streams_internal,
 };
-use registrar_client::{Call, RegistryClient, calls};
+use registrar_client::{Call, RegistryClient, Transport, calls};
 use registrar_model::{Level, Mode, SchemaType, Subject, SubjectGlob};
 use std::collections::HashSet;
 use std::str::FromStr;
@@ -154,6 +155,35 @@ impl Criteria<'_> {
             near_misses: near_misses.map(|(subject, _)| subject.to_string()).collect(),
             names: ranked.iter().map(|(subject, _)| subject.to_string()).collect(),
         })
+    }
+
+    /// Says if a prefix or pattern without a context would match subjects of other contexts than the default one. It
+    /// reads only one page of their names.
+    pub(crate) async fn note_other_contexts(self, client: &RegistryClient, selection: &Selection) {
+        let of_prefix = self.flags.prefix.iter().map(|prefix| format!("{prefix}*"));
+        let mut patterns: Vec<_> = of_prefix.chain(self.flags.patterns.iter().cloned()).collect();
+        patterns.retain(|pattern| !super::resolver::is_qualified(pattern));
+        let start = match patterns.as_slice() {
+            [] => return,
+            [only] => only.split('*').next().unwrap_or_default(),
+            _ => "",
+        };
+        let call =
+            calls::subjects().with("subjectPrefix", format!(":*:{start}")).flag("deleted", self.includes_deleted());
+        let names = or_noted("the matches in other contexts", client.call(call).await);
+
+        let globs: Vec<_> = patterns.iter().map(|pattern| SubjectGlob(format!(":*:{pattern}"))).collect();
+        let is_left_out = |name: &&String| {
+            let subject = Subject::parse(name);
+            !subject.context().is_default()
+                && globs.iter().any(|glob| glob.matches(&subject))
+                && !selection.names.contains(*name)
+        };
+        if let Some(name) = names.iter().find(is_left_out) {
+            note(&format!(
+                "the selection leaves out other contexts, as in {name}; to cover all, begin the prefix or pattern with :*:"
+            ));
+        }
     }
 
     /// Reads the details of the selected subjects with the request `list`, and returns those that pass the filter.

@@ -237,6 +237,14 @@ async fn note_if_subject_is_missing(client: &RegistryClient, subject: &str) {
         return;
     }
 
+    if subject.contains('*') {
+        let list = command("subjects", &[]).flag("--subject", subject).flags(["--details"]);
+        return note(&format!(
+            "no subject is called {subject}, and a * is no pattern here; to change the subjects that match, write --subject {}, and to see their settings, run `{list}`",
+            shell_word(subject)
+        ));
+    }
+
     let hint = hint_at_scope(client, subject).await;
 
     // It is no mistake to configure a new registry before its first schema.

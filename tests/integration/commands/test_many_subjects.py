@@ -59,6 +59,45 @@ def test_an_id_fits_no_other_change(online, registry):
     assert changed(registry) == []
 
 
+@pytest.mark.parametrize(("change", "between"), [
+    ("config --level FULL", "config app-00 --level FULL_TRANSITIVE"),
+    ("config --owner a", "config app-00 --owner b"),
+    ("mode --set READONLY", "mode app-00 --set READONLY_OVERRIDE"),
+    ("state --version 1 --set deprecated", "state app-00@1 --set disabled"),
+    ("state --set deprecated --note mine", "state app-00@1 --set deprecated --note theirs"),
+])
+def test_an_id_overwrites_no_later_change(online, registry, change, between):
+    words = [*change.split(), "--subject", "app-0*"]
+    first = last_id(said(online(*words), 3))
+    said(online(*between.split()))
+    refusal = said(online(*words, "--accept", first), 3)
+    assert "the plan has changed" in refusal and changed(registry) == ["app-00"]
+
+    said(online(*words, "--accept", last_id(refusal)))
+    assert changed(registry) == NAMES[:10]
+
+
+@pytest.mark.parametrize(("flag", "value"), [("--prefix", "app-0"), ("--subject", "app-0*")])
+def test_a_plan_says_that_it_leaves_out_other_contexts(online, registry, flag, value):
+    registry.register(":.eu:other", record("Event"))
+    assert "other contexts" not in said(online("delete", flag, value), 3)
+    registry.register(":.eu:app-00", record("Event"))
+    done = online("delete", flag, value)
+    assert ":.eu:" not in done.stdout and "leaves out other contexts, as in :.eu:app-00" in done.stderr
+    done = online("delete", flag, f":*:{value}")
+    assert ":.eu:app-00" in done.stdout and "other contexts" not in done.stderr
+
+
+def test_the_plan_of_a_freeze_says_that_new_subjects_pass(online, registry):
+    assert "does not stop new subjects" in said(online("mode", "--prefix", "app-", "--set", "READONLY"), 3)
+    assert "new subjects" not in said(online("mode", "--prefix", "app-", "--set", "READWRITE"), 3)
+
+
+@pytest.mark.parametrize("command", ["config", "mode"])
+def test_a_read_of_a_pattern_names_the_selection(online, registry, command):
+    assert "write --subject 'app-*'" in said(online(command, "app-*"))
+
+
 @pytest.mark.parametrize("change", CHANGES, ids=" ".join)
 def test_a_run_that_loses_the_registry_says_what_is_left(registrar, registry, stub, change):
     is_down = [True]
@@ -78,7 +117,7 @@ def test_a_run_that_loses_the_registry_says_what_is_left(registrar, registry, st
     assert changed(registry) == NAMES
 
 
-def test_a_signal_ends_the_run_and_the_same_command_goes_on(registrar, registry, stub):
+def test_a_signal_ends_the_run_and_its_id_finishes_the_rest(registrar, registry, stub):
     is_writing, may_answer = threading.Event(), threading.Event()
 
     def answer(request):
@@ -100,7 +139,8 @@ def test_a_signal_ends_the_run_and_the_same_command_goes_on(registrar, registry,
     left = re.findall(r"left: (app-\d+)", report)
     assert run.returncode == 1 and left and left == sorted(set(NAMES) - set(changed(registry)))
 
-    said(registrar(*words))
+    assert last_id(said(registrar(*words), 3)) == last_id(report)
+    said(registrar(*words[:-1], last_id(report)))
     assert changed(registry) == NAMES
 
 
