@@ -86,8 +86,9 @@ impl Audit {
 
             // A subject that is deleted permanently, or that has another owner now, is judged by what its event names.
             let is_in_scope = !subject.is_context() && scope.names(&subject);
+            let owners: Vec<&str> = event.owner.as_deref().into_iter().chain(new_owner(event)).collect();
             let verdict =
-                terms.as_ref().zip(event.owner.as_ref()).map(|(terms, owner)| terms.admits(subject.name(), &[owner]));
+                terms.as_ref().filter(|_| !owners.is_empty()).map(|terms| terms.admits(subject.name(), &owners));
             if is_in_scope && verdict.is_none() && event.outcome == ChangeKind::SubjectDeletedPermanently.name() {
                 unjudged_purges.borrow_mut().insert(event.subject.to_string());
             }
@@ -159,6 +160,15 @@ impl Audit {
             cursor = next;
         }
     }
+}
+
+/// Returns the owner that a change of a configuration has set. Only the event's detail names it, as `owner OLD to NEW`.
+fn new_owner(event: &Event) -> Option<&str> {
+    let detail = event.detail.as_deref().filter(|_| event.outcome == ChangeKind::ConfigChanged.name())?;
+    let change = detail.split("; ").find_map(|clause| clause.strip_prefix("owner "))?;
+    // A name may contain " to ", so the old one is not found by splitting.
+    let mut old_names = event.owner.as_deref().into_iter().chain(["unset"]);
+    old_names.find_map(|old| change.strip_prefix(old)?.strip_prefix(" to ")).filter(|new| *new != "unset")
 }
 
 /// Names the permanently deleted subjects whose events `--where` has left out without judging them.

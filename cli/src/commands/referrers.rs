@@ -6,8 +6,9 @@ use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{Output, note};
 use crate::review::hints;
-use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, VersionName};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, VersionName, rights};
 use clap::Args;
+use registrar_access::Action;
 use registrar_browse::{ImporterOwners, OwnerCount, importers_call, latest_imports, read_list_if_offered};
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::affected::referring_versions;
@@ -57,13 +58,15 @@ impl Referrers {
         }
         if self.server.output.is_for_person() {
             let call = importers_call(&subject, Some(&version.to_string()), self.deleted);
-            return match read_list_if_offered(&client, call, |_, _| false).await? {
-                Some(referrers) => Output::Table.rows(&referrers.items, COLUMNS),
-                None => print_table(&client, &Subject::parse(subject.as_str()), &ids, self.deleted).await,
-            };
+            match read_list_if_offered(&client, call, |_, _| false).await? {
+                Some(referrers) => Output::Table.rows(&referrers.items, COLUMNS)?,
+                None => print_table(&client, &Subject::parse(subject.as_str()), &ids, self.deleted).await?,
+            }
+        } else {
+            self.server.output.list(ids)?;
+            hints::name_referrers(&client, &subject.to_string(), Some(version.to_string()), self.deleted).await;
         }
-        self.server.output.list(ids)?;
-        hints::name_referrers(&client, &subject.to_string(), Some(version.to_string()), self.deleted).await;
+        rights::note_if_limited(&client, Action::ReadSubject).await;
         Ok(())
     }
 

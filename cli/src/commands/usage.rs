@@ -86,6 +86,9 @@ impl Usage {
         self.server.output.show(&json!(usage), &table(&rows))?;
 
         note(&format!("these are the fetches of {principal}, recorded since {}; {CAVEAT}", plain(&day(usage.since))));
+        if usage.uses.is_empty() {
+            note(&format!("no fetch that you may see is recorded for {principal}; check the spelling of that name"));
+        }
         if usage.uses.iter().any(|used| used.subject_count > 1) {
             note(SHARED_ID);
         }

@@ -35,7 +35,7 @@ def test_an_option_has_both_values_unless_it_may_be_a_secret(detail_of):
                 "defaultRuleSet": {"domainRules": [rule]}}
 
     assert "hush" not in detail_of("PUT", "/config/a", config("shop", "hush1"))
-    assert detail_of("PUT", "/config/a", config("depot", "hush2") | {"normalize": True}).split("; ")[1:] == [
+    assert detail_of("PUT", "/config/a", config("depot", "hush2") | {"normalize": True}).split("; ") == [
         "defaultMetadata.properties.owner changed", "defaultMetadata.properties.token changed",
         "defaultRuleSet.domainRules.r.params.key changed", "normalize unset to true"]
     assert "hush" not in detail_of("DELETE", "/config/a")

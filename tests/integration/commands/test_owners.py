@@ -152,6 +152,57 @@ def test_a_forbidding_policy_is_said_to_limit_a_list_and_a_plan(keyed):
     assert "payroll  stays: you lack the permission deleteSubject" in said(admin("delete", "--subject", "*"), 3)
 
 
+@pytest.mark.parametrize("option", [["--level", "FULL"], ["--set", "normalize=true"]], ids=" ".join)
+def test_an_owner_is_not_mistaken_for_a_selection(online, option):
+    registry = Registry(online.url)
+    before = registry.get("/config")
+    refusal = said(online("config", "--owner", "orders", *option), 2)
+    assert "--where owner:orders" in refusal and "config :.: --owner orders" in refusal
+    assert registry.get("/config") == before
+
+    said(online("config", ":.:", "--owner", "orders", *option))
+    assert registry.get("/config")["owner"] == "orders"
+
+
+@pytest.mark.parametrize("state", ["deprecated", "disabled"])
+def test_a_plan_of_states_names_importers_and_fetches(keyed, state):
+    admin, application = keyed("admin", "administrator"), keyed("checkout", "viewer")
+    admin.registry.register("money", record("Money", unit="string"))
+    admin.registry.register("orders", record("Order", total="Money"), references=[reference("Money", "money")])
+    application.registry.get("/subjects/money/versions/1")
+    until(lambda: "key:checkout" in admin("usage", "money").stdout)
+    plan = said(admin("state", "--subject", "mon*", "--set", state), 3)
+    assert "orders (version 1)" in plan and "was last fetched" in plan and "key:checkout" in plan
+
+
+def test_referrers_say_that_a_key_sees_only_some(keyed):
+    admin, team = keyed("admin", "administrator"), keyed("team", "viewer=team-*")
+    admin.registry.register("team-money", record("Money", unit="string"))
+    admin.registry.register("orders", record("Order", total="Money"), references=[reference("Money", "team-money")])
+    assert "only the subjects that you may read" in said(team("referrers", "team-money"))
+    assert "you may read" not in said(admin("referrers", "team-money"))
+
+
+def test_the_audit_of_both_owners_has_the_handover_of_a_deleted_subject(keyed):
+    admin = keyed("admin", "administrator")
+    admin.registry.register("bills", record("Bill"))
+    for owner in "payments", "billing":
+        admin.registry.do("PUT", "/config/bills", {"owner": owner})
+    for query in "", "?permanent=true":
+        admin.registry.do("DELETE", f"/subjects/bills{query}")
+
+    def details(owner):
+        events = json.loads(admin("audit", "--where", f"owner:{owner}", "--json").stdout)
+        return [event["detail"] for event in events if event["outcome"] == "configChanged"]
+
+    assert details("billing") == ["owner payments to billing"]
+    assert details("payments") == ["owner payments to billing", "owner unset to payments"]
+
+
+def test_a_principal_without_fetches_may_be_mistyped(keyed):
+    assert "is recorded for key:chekout; check the spelling" in said(keyed("admin", "administrator")("usage", "--principal", "chekout"))
+
+
 def test_a_list_of_fetches_says_that_it_is_cut(keyed):
     admin = keyed("admin", "administrator")
     for number in range(751):

@@ -7,7 +7,13 @@ use registrar_store::{Effect, config_fingerprint};
 pub(super) fn of_config(scope: Option<Subject>, old: Option<&Config>, new: Option<&Config>) -> Vec<Effect> {
     let level = |config: Option<&Config>| config.and_then(|config| config.level).map_or(UNSET, Level::name);
     let effect = on(scope, if new.is_some() { ChangeKind::ConfigChanged } else { ChangeKind::ConfigDeleted });
-    let effect = effect.detailed(detail(format!("compatibility {} to {}", level(old), level(new)), &changes(old, new)));
+    let mut clauses = changes(old, new);
+    let first = if level(old) == level(new) && !clauses.is_empty() {
+        clauses.remove(0)
+    } else {
+        format!("compatibility {} to {}", level(old), level(new))
+    };
+    let effect = effect.detailed(detail(first, &clauses));
     let owner = old.into_iter().chain(new).find_map(|config| config.owner.clone());
     vec![Effect { owner, before: old.map(config_fingerprint), after: new.map(config_fingerprint), ..effect }]
 }
