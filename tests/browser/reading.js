@@ -184,7 +184,7 @@ async function the_statistics_count_and_lead_to_what_they_count(person) {
   assert.deepEqual((await person.rows('Versions')).map(([subject]) => subject), ['carts-value', 'carts-value'])
   await person.page.goBack()
   await person.follow('key:ben 1')
-  assert.deepEqual((await person.rows('Events')).map(([, who, , where]) => [who, where]), [['key:ben', 'orders-value']])
+  assert.deepEqual((await person.rows('Events')).map(([, who, , where]) => [who, where]), [['key:ben', 'orders-value, owned by checkout']])
 }
 
 async function the_audit_trail_is_filtered(person) {
