@@ -102,7 +102,8 @@ def test_usage(release, open_data, tmp_path):
     registry = Recorder(open_data("--data", folder / "folder", REGISTRAR_USAGE="true").url, record["key"])
     (version,) = registry.must(("GET", "/x/usage?subject=address", None))["versions"]
     day = 24 * 60 * 60 * 1000
-    assert {"principal": "key:ann", "kind": "write", "lastDay": version["ts"] // day * day} in version["users"]
+    # Those releases recorded no subject, and another subject has the same schema.
+    assert {"principal": "key:ann", "kind": "write", "lastDay": version["ts"] // day * day, "shared": True} in version["users"]
 
 
 @pytest.mark.parametrize("release", SINCE_0_3)
