@@ -6,12 +6,14 @@ from serve.paths import ROOT
 from support.registry import Registry
 
 WITH_DRY_RUN = "/associations"
+RULES = "/config/validation/rules"
 ONLY_READING = r"/|/subjects/\{subject\}|/compatibility/.*|.*/(validate|encode|decode|infer|test)"
 
 
 def writes():
     rows = [line.split("\t") for line in (ROOT / "tests/conformance/endpoints.tsv").read_text().splitlines()]
     routes = [(row[0], row[1]) for row in rows if row[0] in ("POST", "PUT", "DELETE") and row[3] == "yes"]
+    routes.remove(("POST", RULES))
     return [(method, path) for method, path in routes if not path.startswith(WITH_DRY_RUN) and not (method == "POST" and re.fullmatch(ONLY_READING, path))]
 
 
@@ -32,3 +34,14 @@ def test_each_write_without_a_dry_run_refuses_the_parameter(serve, registrar, tm
 
     registry.do("DELETE", "/subjects/1?permanent=true&dryRun=false")
     assert registry.ask("GET", "/schemas/ids/1")[0] == 404
+
+
+def test_the_dry_run_of_a_new_content_rule_stores_nothing(online):
+    registry = Registry(online.url)
+    before = registry.do("GET", RULES)
+    for value in "true", "yes":
+        registry.do("POST", f"{RULES}?dryRun={value}", {"preset": "owned"})
+        assert registry.do("GET", RULES) == before
+
+    registry.do("POST", f"{RULES}?dryRun=false", {"preset": "owned"})
+    assert registry.do("GET", RULES) != before
