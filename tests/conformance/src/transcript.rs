@@ -7,6 +7,9 @@ use crate::ordered::Ordered;
 /// Headers of the transport, not of the answer.
 const TRANSPORT: [&str; 4] = ["date", "connection", "transfer-encoding", "keep-alive"];
 
+/// Routes whose body is masked only for a whole server. Their tag must be masked on both sides of a comparison.
+const WITH_SERVER_STATE: [&str; 3] = ["/x/refusals", "/x/fetches", "/x/usage"];
+
 /// A reply without times and random ids.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct TranscriptLine {
@@ -25,8 +28,9 @@ impl TranscriptLine {
         let is_kept = |name: &str| !TRANSPORT.contains(&name) && (name != "content-length" || is_length_kept);
         let body = without_times(&reply.text());
         // A tag is a hash of the body with its times, which an answer without a body does not show.
-        // A list of refusals is masked only where the server is alone, but its tag must be masked on both sides of a comparison.
-        let tag_varies = body.is_empty() || body != reply.text() || request.target.starts_with("/x/refusals");
+        let tag_varies = body.is_empty()
+            || body != reply.text()
+            || WITH_SERVER_STATE.iter().any(|path| request.target.starts_with(path));
         let mask = |(name, value): &(String, String)| {
             let random = (name == "x-request-id" && request.request_id().is_none())
                 || (name == "etag" && tag_varies)
@@ -105,6 +109,7 @@ pub(crate) fn without_times(text: &str) -> String {
 /// Leaves out what only a whole server knows: how far an exporter has come, since when fetches are recorded, and whether it is alone.
 fn without_server_state(text: &str) -> String {
     let text = text.replace(",\"since\":0,\"versions\"", ",\"versions\"");
+    let text = text.replace(",\"since\":0,\"uses\"", ",\"uses\"");
     let text = text.replace(",\"alone\":true,", ",");
     let Some((state, rest)) = text.split_once("\"PAUSED\",\"offset\"") else { return text };
     let end = rest.find(",\"warning\":").map_or("}", |at| &rest[at..]);
