@@ -8,7 +8,7 @@ import pytest
 from runner import processes
 from runner.places import ROOT, TARGET, VENV
 
-LAST_RELEASE = "8aaf0e44"
+LAST_RELEASE = "1b5c7041"
 
 
 @pytest.fixture(scope="session")
