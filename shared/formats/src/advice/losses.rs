@@ -10,6 +10,7 @@ use super::causes::{PairAnalysis, Version};
 use super::change_scope::ChangeScope;
 use super::loss_kind::LossKind;
 use crate::avro::advice::causes::OldNames;
+use crate::avro::advice::measures::has_conflicting_measures;
 use crate::avro::advice::step::{AvroStep, is_missing_field};
 use crate::direction::Direction;
 use crate::{Budget, Exceeded, Policy, ProtobufRules, Schema, compatibility_within};
@@ -72,17 +73,9 @@ pub fn losses(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: P
 
 /// Whether a search for losses between two versions can find a [`Cause::misreading`]. It is much cheaper than that
 /// search, and false only if the search would find none.
-pub fn may_misread(new: Version<'_>, old: Version<'_>) -> bool {
-    let mentions = |(schema, references): Version<'_>, words: [&str; 2]| {
-        let mut texts = references.iter().map(|reference| reference.text.as_str()).chain([schema.text()]);
-        texts.any(|text| words.iter().any(|word| text.contains(word)))
-    };
-    let has_meanings = |version| mentions(version, ["logicalType", "connect.name"]);
-    let has_decimal = |version| mentions(version, ["decimal", "Decimal"]);
-    match (new.0, old.0) {
-        (Schema::Avro(_), Schema::Avro(_)) => {
-            (has_meanings(new) && has_meanings(old)) || has_decimal(new) || has_decimal(old)
-        }
+pub fn may_misread(new: &Schema, old: &Schema) -> bool {
+    match (new, old) {
+        (Schema::Avro(new), Schema::Avro(old)) => has_conflicting_measures(new, old),
         (Schema::Protobuf(new), Schema::Protobuf(old)) => new.may_renumber(old),
         _ => false,
     }

@@ -8,5 +8,6 @@ mod fuzz_corpus;
 mod json;
 mod json_text;
 mod losses;
+mod misreading;
 mod protobuf;
 mod support;

@@ -83,7 +83,7 @@ impl Registry {
             && conflict.messages.is_empty()
             && let Some(earlier) = &conflict.compared
             && let (Ok(new), Ok(old)) = (candidate.schema(), earlier.form.detached_schema())
-            && may_misread((new, candidate.form.referenced()), (&old, earlier.form.referenced()))
+            && may_misread(new, &old)
             && let Some(findings) = search_losses(candidate, earlier, config)
         {
             return self.misreadings_in(subject, &findings, earlier, config);

@@ -14,7 +14,7 @@ use crate::number::decimal::Decimal;
 
 #[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
 #[strum(serialize_all = "lowercase")]
-enum TimeUnit {
+pub(super) enum TimeUnit {
     Years,
     Days,
     Milliseconds,
@@ -56,6 +56,13 @@ enum Meaning<'a> {
     Custom(&'a str),
 }
 
+/// What the number in a value counts. A reader with another measure takes every value for another one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Measure {
+    Unit(TimeUnit),
+    Scale(i32),
+}
+
 /// How a consumer may misread, round or refuse a value, although the reader's and the writer's type are compatible.
 pub(super) struct Misreading {
     pub(super) kind: LossKind,
@@ -94,6 +101,10 @@ impl<'a> AnnotatedType<'a> {
 
     fn primitive(self) -> Option<Primitive> {
         if let SchemaKind::Primitive(primitive) = self.graph.kind(self.id) { Some(*primitive) } else { None }
+    }
+
+    pub(super) fn is_string(self) -> bool {
+        self.primitive() == Some(Primitive::String)
     }
 
     /// Returns the first branch of a union that can read a primitive type.
@@ -169,6 +180,15 @@ impl<'a> AnnotatedType<'a> {
         [logical.or(connect), connect.or(logical)].map(|meaning| meaning.unwrap_or(Meaning::Plain))
     }
 
+    /// Returns the time units and decimal scales among the type's meanings.
+    pub(super) fn measures(self) -> impl Iterator<Item = Measure> {
+        self.meanings().into_iter().filter_map(|meaning| match meaning {
+            Meaning::Time(unit, _) => Some(Measure::Unit(unit)),
+            Meaning::Decimal { scale, .. } => Some(Measure::Scale(scale)),
+            _ => None,
+        })
+    }
+
     /// Returns how many bits of an `int` Kafka Connect keeps: 8 or 16 if `connect.type` says so, and otherwise 32.
     fn connect_bits(self) -> u32 {
         match self.property("connect.type").and_then(Value::as_str) {
@@ -236,7 +256,7 @@ pub(super) fn find_misreading(
 ) -> Option<Misreading> {
     const CONSUMERS: &str = "by consumers that apply the reader's type, as Java does";
 
-    let has_string = [reader, writer].iter().any(|side| side.primitive() == Some(Primitive::String));
+    let has_string = reader.is_string() || writer.is_string();
     let mut guess = None;
     for (written, read) in writer.meanings().into_iter().zip(reader.meanings()) {
         let (kind, effect) = match (written, read) {

@@ -6,6 +6,7 @@ pub(crate) mod harms;
 pub(crate) mod ineffective;
 mod lost_items;
 mod meaning;
+pub(crate) mod measures;
 mod schema;
 pub(crate) mod step;
 mod unreadable_default;
