@@ -1,4 +1,4 @@
-"""The integration tests of the last release pass with this program, apart from those of expected_failures.tsv.
+"""The integration tests of the last release and its manual's examples pass with this program, apart from those of expected_failures.tsv.
 
 They run at their usual size, since this tree has their long forms too.
 """
@@ -14,13 +14,15 @@ from runner import processes
 from runner.checkout import has_git
 from runner.places import ROOT
 
-pytestmark = [pytest.mark.long, pytest.mark.needs("git-checkout", "curl", "helm", "python-install")]
+pytestmark = [pytest.mark.long, pytest.mark.needs("git-checkout", "curl")]
 NO_TEST_SELECTED = 5
+# The other tests of tests/docs only read the pages.
+EXAMPLES = [f"tests/docs/test_{name}.py" for name in ("availability", "operating_claims", "schema_claims", "scripts", "shop")]
 
 
 def released_files():
     """Returns the release's test files. A shallow clone lacks them, and then gets one test that fails with Git's message."""
-    command = ["git", "ls-tree", "-r", "--name-only", LAST_RELEASE, "tests/integration"]
+    command = ["git", "ls-tree", "-r", "--name-only", LAST_RELEASE, "tests/integration", *EXAMPLES]
     listed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout if has_git() else ""
     return [name for name in listed.splitlines() if Path(name).match("test_*.py")] or ["tests/integration"]
 
@@ -43,6 +45,8 @@ def surprises(failed, expected):
 def test_file(checkout, tmp_path, monkeypatch, file):
     monkeypatch.delenv("REGISTRAR_LONG", raising=False)
     monkeypatch.delenv("PYTEST_XDIST_WORKER", raising=False)
+    # The logs of its pages would replace those of this tree's.
+    monkeypatch.setenv("CARGO_TARGET_DIR", str(tmp_path))
     report = tmp_path / "report.xml"
     command = [sys.executable, "-m", "pytest", "-q", "--disable-plugin-autoload", "-m", "not long", f"--junit-xml={report}", file]
     assert processes.call(command, cwd=checkout) in (0, 1, NO_TEST_SELECTED)
