@@ -206,9 +206,9 @@ def test_a_default_that_would_be_stored_as_another_is_refused(online, tmp_path, 
     assert "the default" not in said(online("push"))
 
 
-def test_an_escaped_default_of_bytes_is_named(online, tmp_path):
-    write(tmp_path, {"a.proto": r'syntax = "proto2"; message A { optional bytes a = 1 [default = "\377"]; }', TOML: "normalize = false"})
-    assert "the default in line 1 changes" in said(online("push"))
+def test_an_escaped_default_of_bytes_is_named_when_the_registry_refuses_it(online, tmp_path):
+    write(tmp_path, {"a.proto": r'syntax = "proto2"; message A { optional bytes a = 1 [default = "\377"]; }'})
+    assert "the default in line 1 changes" in said(online("push"), 3)
 
 
 @pytest.mark.parametrize(("rule", "reason"), [
