@@ -56,8 +56,8 @@ def configure(registry):
 
 
 def options(registry):
-    scopes = [*WIDER_SCOPES, *(f"{subject}-{STAGES[-1]}" for subject in SUBJECTS)]
-    return {scope: registry.get(f"/config/{scope}?defaultToGlobal=true") for scope in scopes}
+    """Asks only subjects. For a context, 0.13.0 also shows options of the top level that its unconfigured subjects do not get."""
+    return {subject: registry.get(f"/config/{subject}-{STAGES[-1]}?defaultToGlobal=true") for subject in SUBJECTS}
 
 
 def outcome(registry, subject, body):
