@@ -15,5 +15,4 @@ mod target;
 
 pub use overrides::ContextOverrides;
 pub use precondition::{Precondition, SettingStamp, SettingStates};
-pub(crate) use scope_settings::ScopeSettings;
 pub(crate) use target::SettingTarget;
