@@ -49,8 +49,8 @@ async fn config_step(client: &RegistryClient, details: &Details, change: Option<
         None if own.is_empty() => return Ok(Step::new(details, Outcome::Done)),
         None => {
             let dropped: Vec<_> = own.iter().map(|(name, value)| format!("{name} {}", brief(value))).collect();
-            let outcome =
-                Outcome::write(format!("remove {}", dropped.join(", ")), vec![calls::reset(Setting::Config, subject)]);
+            let call = calls::reset(Setting::Config, subject).allowing_plain_text(true);
+            let outcome = Outcome::write(format!("remove {}", dropped.join(", ")), vec![call]);
             // The id must not approve the loss of an option that was set after the plan.
             Step { binding: json!(own).to_string(), ..Step::new(details, outcome) }
         }
@@ -59,7 +59,7 @@ async fn config_step(client: &RegistryClient, details: &Details, change: Option<
             if differences.is_empty() {
                 return Ok(Step::new(details, Outcome::Done));
             }
-            let call = calls::set(Setting::Config, subject, change.clone().into());
+            let call = calls::set(Setting::Config, subject, change.clone().into()).allowing_plain_text(true);
             let warnings = warnings_of(client, details, change).await?;
             // The plan shortens a long value, but its id must cover all of it.
             let replaced: Vec<_> = change.keys().map(|name| own.get(name)).collect();

@@ -215,7 +215,7 @@ impl ScopeFlags {
         if self.reset {
             let dropped =
                 if setting == Setting::Config { options_besides_level(client, &scope_name).await } else { Vec::new() };
-            client.call(calls::reset(setting, &scope_name)).await?;
+            client.call(calls::reset(setting, &scope_name).allowing_plain_text(setting == Setting::Config)).await?;
             if !dropped.is_empty() {
                 note(&format!(
                     "this has also removed {}; to remove only the level, use --set compatibility=null",
@@ -342,7 +342,8 @@ async fn write(
     change: Value,
     force: bool,
 ) -> Result<(), Failure> {
-    let call = calls::set(setting, scope, change.clone()).flag("force", force);
+    let call =
+        calls::set(setting, scope, change.clone()).flag("force", force).allowing_plain_text(setting == Setting::Config);
     let send = async {
         let response = client.respond(&call).await?;
         client.read(&call, &response).map(|_| response)

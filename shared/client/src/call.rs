@@ -47,6 +47,12 @@ impl<T> Call<T> {
         self.with_each(name, is_set.then_some(true))
     }
 
+    /// Lets a registrar make this change even if it ends an encryption, provided that `is_allowed`. The sender must have
+    /// judged the change, or copy it from another registry. Other registries ignore the parameter.
+    pub fn allowing_plain_text(self, is_allowed: bool) -> Self {
+        self.flag("allowPlain", is_allowed)
+    }
+
     /// Returns the same request with another type for its response, for example one that parses fewer JSON members.
     pub fn read_as<U>(self) -> Call<U> {
         Call::new(self.method, self.path, self.body)

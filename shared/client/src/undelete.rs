@@ -30,6 +30,9 @@ enum Pass {
 }
 
 /// Undeletes versions of a subject. All are checked before the first is written, so that a refusal leaves all deleted.
+///
+/// The caller must have judged what the newest of them encrypts. The registry would judge each request alone, and so
+/// refuse an older version that has to return first.
 pub async fn undelete_versions<T: Transport>(
     registry: &T,
     subject: &str,
@@ -58,7 +61,10 @@ async fn send_all<T: Transport>(
 ) -> Result<(), UndeleteStopped<T::Error>> {
     let call = |version: u32, left: &Range<usize>| {
         let done = || as_ranges(&[&versions[..left.start], &versions[left.end..]].concat());
-        calls::undelete(subject, version).flag("force", force).with_each("trialAfter", (pass == Pass::Trial).then(done))
+        calls::undelete(subject, version)
+            .flag("force", force)
+            .allowing_plain_text(true)
+            .with_each("trialAfter", (pass == Pass::Trial).then(done))
     };
     let stopped =
         |version, left: &Range<usize>, error| UndeleteStopped { version, left: versions[left.clone()].to_vec(), error };

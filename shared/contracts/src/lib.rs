@@ -11,6 +11,7 @@ mod cel;
 mod contract;
 mod coverage;
 mod encryption;
+mod encryption_change;
 mod encryption_rules;
 mod exposure;
 mod hazard;
@@ -27,6 +28,7 @@ pub use coverage::{
     FieldSet, SelectedField, find_selected_fields, has_unselected_tag, tags_by_full_name, why_rule_is_idle,
 };
 pub use encryption::{NewlyEncrypted, find_ended_encryption, find_newly_encrypted_fields};
+pub use encryption_change::EncryptionChange;
 pub use encryption_rules::{EncryptionRule, Obstacle, encryption_rules, has_type, is_encryption, rule_name, rule_tags};
 pub use exposure::{ExposureSearch, PlainField, Since};
 pub use hazard::{Hazard, HazardKind};

@@ -2,7 +2,7 @@
 
 use crate::encryption_rules::{EncryptionRule, encryption_rules, has_type, is_encryption};
 use registrar_api as api;
-use registrar_model::{EnableAt, JavaString, Metadata, Rule, RuleKind, RuleMode, RuleSet};
+use registrar_model::{Config, EnableAt, JavaString, Metadata, Rule, RuleKind, RuleMode, RuleSet};
 use serde::de::Error as _;
 use serde_json::{Error, Value};
 
@@ -29,6 +29,14 @@ pub struct ConfigRules {
 impl ConfigRules {
     /// The options of a configuration that hold metadata or rules.
     pub const OPTIONS: [&str; 4] = ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
+
+    /// Returns the metadata and rules of a stored configuration.
+    pub fn of(config: &Config) -> Self {
+        Self {
+            defaults: Rules { metadata: config.default_metadata.clone(), rule_set: config.default_rule_set.clone() },
+            overrides: Rules { metadata: config.override_metadata.clone(), rule_set: config.override_rule_set.clone() },
+        }
+    }
 
     /// Reads the metadata and rules of a response with a configuration, or of a request that sets one.
     pub fn from_json(config: &Value) -> Result<Self, Error> {

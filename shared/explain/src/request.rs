@@ -106,8 +106,11 @@ impl AdviceRequest<'_> {
     /// schema also gets alternatives, such as another level.
     pub fn advice(&self) -> Suggestions {
         let mut search = FixSearch::new(self);
-        let advice =
-            if search.passes(self.level, self.policy) { Suggestions::default() } else { self.ways_out(&mut search) };
+        let advice = if search.passes(self.level, self.policy) {
+            self.ways_past_losses(&mut search)
+        } else {
+            self.ways_out(&mut search)
+        };
         let keeps_approved = !self.approved.0.is_empty();
         Suggestions { edits: search.edits(), is_cut_short: search.is_cut_short, keeps_approved, ..advice }
     }
@@ -148,12 +151,7 @@ impl AdviceRequest<'_> {
         // LENIENT would hide a rename. It is offered once the old property is back.
         let is_fixed_by_lenient = renamed_properties.is_empty() && search.is_fixed_by_lenient();
         if is_fixed_by_lenient {
-            ways_out.push(self.situation.policy.change(
-                "If producers write only declared properties, use the policy LENIENT".to_owned(),
-                ("policy", "LENIENT"),
-                ["--set", "compatibilityPolicy=LENIENT"],
-                "--lenient",
-            ));
+            ways_out.push(self.use_lenient());
         }
 
         let level = self.strictest_passing_level(search);
@@ -177,6 +175,28 @@ impl AdviceRequest<'_> {
         }
 
         Suggestions { ways_out, is_fixed_by_lenient, renamed_properties, ..Suggestions::default() }
+    }
+
+    /// Returns the policy LENIENT as the alternative for a compatible JSON Schema whose losses all need undeclared
+    /// properties, as when a record matches two open branches of a `oneOf`.
+    fn ways_past_losses(&self, search: &mut FixSearch<'_>) -> Suggestions {
+        let is_renamed = |old: &Version| !find_renamed_properties(&self.new.schema, &old.schema).is_empty();
+        let is_fixed_by_lenient = search.is_fixed_by_lenient()
+            && !search.refusing_losses(&self.new.schema, self.level).is_empty()
+            && !self.earlier.first().is_some_and(is_renamed);
+        if !is_fixed_by_lenient {
+            return Suggestions::default();
+        }
+        Suggestions { ways_out: vec![self.use_lenient()], is_fixed_by_lenient, ..Suggestions::default() }
+    }
+
+    fn use_lenient(&self) -> Advice {
+        self.situation.policy.change(
+            "If producers write only declared properties, use the policy LENIENT".to_owned(),
+            ("policy", "LENIENT"),
+            ["--set", "compatibilityPolicy=LENIENT"],
+            "--lenient",
+        )
     }
 
     fn change_level(&self, level: Level) -> Advice {

@@ -41,6 +41,9 @@ pub enum RegistryError {
     /// This version would become the latest, and has these encrypted fields as plain text. The list is empty if they cannot
     /// be named.
     EncryptionEnds(Version, Vec<String>),
+    /// A change of a configuration would end the encryption of these fields or tags. The list is empty if they cannot be
+    /// named.
+    ConfigEndsEncryption(Vec<String>),
     /// The request's schema is invalid, for example because it does not parse.
     InvalidSchema(InvalidSchema),
     /// The version in the request is not a valid version number or `latest`. Holds the text that was given.

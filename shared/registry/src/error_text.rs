@@ -44,6 +44,7 @@ impl fmt::Display for RegistryError {
             Self::ModeNotSet(subject) => write!(f, "Subject '{subject}' does not have subject-level mode configured"),
             Self::Incompatible(subject, messages) => f.write_str(&incompatible(subject, messages)),
             Self::EncryptionEnds(version, fields) => f.write_str(&encryption_ends(*version, fields)),
+            Self::ConfigEndsEncryption(parts) => f.write_str(&config_ends_encryption(parts)),
             Self::InvalidSchema(reason) => reason.fmt(f),
             Self::InvalidVersion(text) => write!(
                 f,
@@ -198,6 +199,14 @@ fn encryption_ends(version: Version, fields: &[String]) -> String {
         "ENCRYPTION_ENDS: version {version} would be the latest, with which producers write {} as plain text; if that is \
          intended, repeat the request with allowPlain=true",
         some_fields(fields)
+    )
+}
+
+fn config_ends_encryption(parts: &[String]) -> String {
+    format!(
+        "ENCRYPTION_ENDS: this change of the configuration ends the encryption of {}, so producers would write plain text; \
+         if that is intended, repeat the request with allowPlain=true",
+        some_fields(parts)
     )
 }
 

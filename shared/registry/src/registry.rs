@@ -29,7 +29,7 @@ pub struct Registry {
     /// Whether subject aliases apply. If so, most requests about an alias fail with `RegistryError::Aliased`, and the
     /// caller repeats them for the alias's target. Changes of associations go to the target directly.
     pub(crate) follows_aliases: bool,
-    /// Whether a delete or a change of state may end the encryption of a field.
+    /// Whether a delete, an undelete, or a change of a state or configuration may end the encryption of a field.
     pub(crate) allows_plain_text: bool,
     /// Decides when a request may start a long computation. With `None`, it may do so at once, on any thread.
     pub(crate) scheduler: Option<Arc<dyn Scheduler>>,

@@ -27,7 +27,7 @@ pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1}
 pub use lookalike::describe_lookalike;
 pub use permissions::{explain_denial, how_to_protect};
 pub use pointer::{escape_pointer_step, unescape_pointer_step};
-pub use replace::{FileBatch, FilePermissions, WriteError, create_file, is_temporary_file, replace_file};
+pub use replace::{FileBatch, FilePermissions, WriteError, create_file, ignores_case, is_temporary_file, replace_file};
 pub use rewrite::{LineEdit, rewritten};
 pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;

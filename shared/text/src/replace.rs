@@ -182,6 +182,14 @@ impl StagingFolder {
     }
 }
 
+/// Returns whether two names that differ only in case mean one file in `folder`, or in its nearest ancestor if it is
+/// missing. It tries that with a temporary file, and returns `false` if it can create none.
+pub fn ignores_case(folder: &Path) -> bool {
+    let existing = folder.ancestors().find(|ancestor| ancestor.is_dir()).unwrap_or(Path::new("."));
+    let Ok(probe) = tempfile::Builder::new().prefix(PREFIX).suffix(SUFFIX).tempfile_in(existing) else { return false };
+    probe.path().with_extension("TMP").exists()
+}
+
 /// Returns whether a file has the name of one of this module's temporary files.
 pub fn is_temporary_file(path: &Path) -> bool {
     path.file_name()

@@ -384,8 +384,9 @@ impl<'a> FolderApply<'a> {
         registration: impl AsyncFn(&str, u32, Value) -> Result<Registration, Failure>,
     ) -> Result<(), Failure> {
         let configs = self.planned_configs(plan);
-        let put =
-            async |(scope, wanted)| self.api.change(calls::set(Setting::Config, scope, config::request(wanted))).await;
+        let put = async |(scope, wanted)| {
+            self.api.change(calls::set(Setting::Config, scope, config::request(wanted)).allowing_plain_text(true)).await
+        };
         self.api.workers.each("configuring", configs, put).await?;
         self.api
             .workers

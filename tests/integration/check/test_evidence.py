@@ -38,6 +38,13 @@ def decimal(scale):
 
 
 TEXT, NUMBER = {"type": "string"}, {"type": "integer"}
+TO_TEXT, TO_NUMBER = {"$ref": "#/definitions/Text"}, {"$ref": "#/definitions/Number"}
+
+
+def referring(**properties):
+    return library(Text=TEXT, Word=TEXT, Number=NUMBER, A={"properties": properties, "additionalProperties": False})
+
+
 # The old version, the new one, and the level.
 PASSES = {
     "unrelated fields": (avro(fax="string", id="long"), avro(id="long", gift="string"), "FULL"),
@@ -49,6 +56,7 @@ PASSES = {
     "a uuid that FORWARD allows": (avro(id="string"), avro(id={"type": "string", "logicalType": "uuid"}), "FORWARD"),
     "a format that FORWARD allows": (document(on=TEXT), document(on=TEXT | {"format": "date"}), "FORWARD"),
     "a definition gains a property": (library(A={"properties": {"a": TEXT}}), library(A={"properties": {"a": TEXT, "b": TEXT}}, B=TEXT), "BACKWARD"),
+    "a reference to an equal definition": (referring(a=TO_TEXT), referring(a={"$ref": "#/definitions/Word"}), "FULL"),
 }
 # The old version, the new one, and words of the refusal.
 REFUSED = {
@@ -58,6 +66,8 @@ REFUSED = {
     "a deprecated constant": (proto(constants="STATE_PAID = 1 [deprecated = true];"), proto(constants="STATE_LOST = 1;"), "STATE_PAID is read as STATE_LOST"),
     "a changed definition": (library(Zip=TEXT), library(Zip=NUMBER), "The definition Zip"),
     "a property of a definition": (library(A={"properties": {"a": TEXT}}), library(A={"properties": {"a": NUMBER}}), "The definition A.a"),
+    "a reference to another type": (referring(a=TO_TEXT), referring(a=TO_NUMBER), "The definition A.a"),
+    "a removed property with a reference": (referring(a=TO_TEXT, b=TO_NUMBER), referring(a=TO_TEXT), "The definition A.b"),
     "a removed definition": (library(Zip=TEXT, Town=TEXT), library(Town=TEXT), "The definition Zip is removed"),
 }
 
@@ -87,6 +97,18 @@ def test_evidence_refuses_until_it_is_approved(registrar, tmp_path, case):
     refusal = said(check(registrar, tmp_path, old, new), 3)
     assert words in refusal
     said(check(registrar, tmp_path, old, new, "--accept", approval(refusal)))
+
+
+def test_lenient_is_named_if_only_records_of_two_open_branches_fail(registrar, tmp_path):
+    def reply(**state):
+        result = {"required": ["state"], "properties": {"state": {"type": "object", "properties": state, "additionalProperties": False}}}
+        error = {"required": ["error"], "properties": {"error": TEXT}}
+        return "json", json.dumps({"type": "object", "oneOf": [{"type": "object"} | branch for branch in (result, error)]})
+
+    old, new = reply(a=NUMBER), reply(a=NUMBER, b=NUMBER)
+    refusal = said(check(registrar, tmp_path, old, new), 3)
+    assert "RECORD_REFUSED" in refusal and "--lenient" in refusal
+    said(check(registrar, tmp_path, old, new, "--lenient"))
 
 
 @pytest.mark.parametrize(("old", "new", "is_offered"), [

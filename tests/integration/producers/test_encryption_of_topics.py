@@ -241,7 +241,7 @@ def test_config_the_settings_form_and_apply_judge_a_new_rule_set_alike(online, t
     registry.register("s", record("A"))
 
     def restored():
-        registry.do("PUT", "/config/s", {"defaultRuleSet": RULES})
+        registry.do("PUT", "/config/s?allowPlain=true", {"defaultRuleSet": RULES})
 
     restored()
     by_command = insisting(online, "config", "s", "--set", f"defaultRuleSet={rule_set}")

@@ -261,7 +261,7 @@ def default_rule_removed_by_apply(hotel):
 
 def subject_configured_without_the_default(hotel):
     hotel.registry.do("PUT", "/config", {"defaultRuleSet": RULES})
-    hotel.registry.do("PUT", f"/config/{SUBJECT}", {"defaultRuleSet": {"domainRules": [CEL]}})
+    hotel.registry.do("PUT", f"/config/{SUBJECT}?allowPlain=true", {"defaultRuleSet": {"domainRules": [CEL]}})
     hotel.save(["passport"])
     return register(hotel)
 

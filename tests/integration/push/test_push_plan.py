@@ -158,17 +158,57 @@ def test_a_missing_import_is_named(online, tmp_path):
     assert "the import rules.proto; give --include" in said(online("push"), 3)
 
 
-def test_a_moved_default_is_named(online, tmp_path):
-    write(tmp_path, {"a.proto": 'syntax = "proto2"; enum Size { LARGE = 2; SMALL = 1; } message A { optional Size size = 1; }'})
-    assert "sorts the enum Size" in said(online("push"))
+SIZE = 'syntax = "proto2"; package shop; enum Size { LARGE = 2; SMALL = 1; }'
+SIZED = SIZE + " message A { optional Size size = 1; }"
 
 
-@pytest.mark.parametrize(("kind", "value", "is_changed"), [
-    ("double", "3.141592653589793", True), ("double", "1e30", True), ("float", "1e30", False), ("double", "2.50", False), ("int32", "010", False),
-    ("string", r'"\303\251"', True), ("string", r'"\xC3\xA9"', True), ("string", r'"\\303\101"', False)])
-def test_a_default_that_is_stored_as_another_is_named(online, tmp_path, kind, value, is_changed):
-    write(tmp_path, {"a.proto": f'syntax = "proto2"; message A {{ optional {kind} a = 1 [default = {value}]; }}'})
-    assert ("the default" in said(online("push"))) == is_changed
+@pytest.mark.parametrize(("remedy", "first"), [
+    ({TOML: "normalize = false"}, "LARGE"), ({TOML: "normalize = true"}, "SMALL"),
+    ({"a.proto": SIZED.replace("size = 1", "size = 1 [default = LARGE]")}, "SMALL")])
+def test_a_moved_default_is_refused_until_the_project_decides(online, tmp_path, remedy, first):
+    write(tmp_path, {"a.proto": SIZED})
+    assert "sorts the enum Size, which changes the default of A.size" in said(online("push"), 3)
+    assert Registry(online.url).get("/subjects") == []
+
+    write(tmp_path, remedy)
+    said(online("push"))
+    assert f"enum Size {{\n  {first}" in Registry(online.url).get("/subjects/a.proto/versions/1")["schema"]
+
+
+def test_a_moved_default_is_refused_for_a_field_of_an_importer(online, tmp_path):
+    write(tmp_path, {"size.proto": SIZE, "b.proto": 'syntax = "proto2"; import "size.proto"; message B { optional shop.Size size = 1; }'})
+    assert "changes the default of B.size" in said(online("push"), 3)
+    write(tmp_path, {TOML: '[[subjects]]\nfiles = "size.proto"\nnormalize = false\n'})
+    said(online("push"))
+
+
+def test_a_sorted_enum_passes_if_no_field_takes_its_first_constant(online, tmp_path):
+    write(tmp_path, {"a.proto": SIZE + " message A { required Size one = 1; repeated Size many = 2; optional int32 other = 3; }"})
+    said(online("push"))
+
+
+@pytest.mark.parametrize("flags", [(), ("--normalize",)])
+def test_a_registered_file_with_a_moved_default_gets_no_new_version(online, tmp_path, flags):
+    write(tmp_path, {"a.proto": SIZED})
+    said(online("register", "a.proto", "a.proto", *flags))
+    assert "changes: 0," in said(online("push"))
+
+
+@pytest.mark.parametrize(("kind", "value", "remedy"), [
+    ("double", "3.141592653589793", "normalize"), ("double", "1e30", "normalize"), ("float", "1e30", None), ("double", "2.50", None), ("int32", "010", None),
+    ("string", r'"\303\251"', "characters"), ("string", r'"\xC3\xA9"', "characters"), ("string", r'"\\303\101"', None)])
+def test_a_default_that_would_be_stored_as_another_is_refused(online, tmp_path, kind, value, remedy):
+    text = f'syntax = "proto2"; message A {{ optional {kind} a = 1 [default = {value}]; }}'
+    write(tmp_path, {"a.proto": text})
+    if remedy:
+        assert remedy in said(online("push"), 3)
+        write(tmp_path, {TOML: "normalize = false"} if remedy == "normalize" else {"a.proto": text.replace(value, '"é"')})
+    assert "the default" not in said(online("push"))
+
+
+def test_an_escaped_default_of_bytes_is_named_when_the_registry_refuses_it(online, tmp_path):
+    write(tmp_path, {"a.proto": r'syntax = "proto2"; message A { optional bytes a = 1 [default = "\377"]; }'})
+    assert "the default in line 1 changes" in said(online("push"), 3)
 
 
 @pytest.mark.parametrize(("rule", "reason"), [

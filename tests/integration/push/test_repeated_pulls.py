@@ -134,3 +134,16 @@ def test_a_pull_by_terms_names_no_pattern_that_was_not_typed(online):
     advice = said(online("pull", "--where", "owner:brand", "--to", "brand"))
     assert "--where also matches in other contexts, as in :.eu:ads; to pull those too, add the pattern ':*:*'" in advice
     assert ":.eu:ads@1" in said(online("pull", ":*:*", "--where", "owner:brand", "--to", "all"))
+
+
+def test_names_that_differ_in_case_are_pulled_only_into_a_folder_that_keeps_both(online, tmp_path):
+    for subject in ("Loads", "loads"):
+        Registry(online.url).register(subject, record(subject))
+    (tmp_path / "probe").touch()
+    ignores_case = (tmp_path / "PROBE").exists()
+
+    assert "differ only in case" in said(online("pull", "Loads", "loads", "--to", "both"), 1 if ignores_case else 0)
+    assert len(list(tmp_path.glob("both/*.avsc"))) == (0 if ignores_case else 2)
+    assert not list(tmp_path.rglob(".registrar-*"))
+    for number, subject in enumerate(("Loads", "loads")):
+        said(online("pull", subject, "--to", f"own{number}"))

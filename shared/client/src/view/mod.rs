@@ -5,7 +5,6 @@
 mod absence;
 mod check_config;
 mod config_change;
-mod encryption_change;
 pub(crate) mod inherited;
 mod scope_config;
 mod settings;
@@ -17,9 +16,8 @@ pub use absence::{Absence, is_refusal, is_unsupported, refuses_setting};
 pub(crate) use absence::{unless_missing, unless_not_found};
 pub use check_config::CheckConfig;
 pub use config_change::{ConfigChange, KeptRules};
-pub use encryption_change::EncryptionChange;
 pub use inherited::{NOT_INHERITED, inherits_each_option, opts_out};
-pub use registrar_contracts::{ConfigRules, Rules};
+pub use registrar_contracts::{ConfigRules, EncryptionChange, Rules};
 pub use registrar_contracts::{
     EncryptionRule, Obstacle, encryption_rules, has_type, is_encryption, rule_name, rule_tags,
 };

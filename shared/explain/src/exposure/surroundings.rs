@@ -32,7 +32,7 @@ pub struct ForeignRules {
     pub name: String,
     pub(super) owner: ForeignOwner,
     /// The rules, and the metadata whose tags count beside the subject's own.
-    pub(super) rules: Rules,
+    pub rules: Rules,
 }
 
 /// The kind of place that foreign rules belong to.

@@ -282,7 +282,7 @@ impl Cleared {
     }
 
     fn permit<T>(self, call: Call<T>) -> Call<T> {
-        call.flag("force", self.is_forced).flag("allowPlain", self.allows_plain)
+        call.flag("force", self.is_forced).allowing_plain_text(self.allows_plain)
     }
 }
 

@@ -74,7 +74,9 @@ pub use lint_rule::{Lint, LintRule};
 pub use loss_kind::LossKind;
 pub use losses::{DATA_LOSS_RULE, Loss, Losses, losses, may_misread};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
-pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
+pub use normal_form::{
+    comparable, enums_with_moved_default, fields_with_moved_default, resolved_outline, rounded_defaults,
+};
 #[doc(hidden)]
 pub use order_changes::order_changes;
 #[doc(hidden)]

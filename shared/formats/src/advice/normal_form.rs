@@ -3,7 +3,7 @@
 
 use super::{Outline, outline, pairing};
 use crate::declared_type::TypeCategory;
-use crate::outline::Declaration;
+use crate::outline::{Cardinality, Declaration};
 use crate::{Schema, SchemaError};
 use std::collections::HashMap;
 
@@ -59,6 +59,26 @@ pub fn enums_with_moved_default(schema: &Schema) -> Vec<String> {
             && one.fields.first().map(|first| first.number) != other.fields.first().map(|first| first.number)
     });
     pairs.into_iter().map(|(one, _)| one.head.name.clone()).collect()
+}
+
+/// Returns the path of each field of `user` that reads as another constant when it is not set, once `schema` is
+/// normalized. `user` is that schema itself, or one that imports it.
+pub fn fields_with_moved_default(schema: &Schema, user: &Schema) -> Vec<String> {
+    let (Ok(defining), Ok(using)) = (outline(schema), resolved_outline(user)) else { return Vec::new() };
+    let package = defining.namespace.map(|package| format!(".{package}")).unwrap_or_default();
+    let moved: Vec<_> = enums_with_moved_default(schema).iter().map(|name| format!("{package}.{name}")).collect();
+    let takes_first_constant = |field: &&Declaration| {
+        field.cardinality == Cardinality::Single
+            && !field.attributes.contains_key("default")
+            && field.type_names().any(|name| moved.iter().any(|one| one == name))
+    };
+
+    let mut paths = Vec::new();
+    for owner in &using.types {
+        let fields = owner.fields.iter().filter(takes_first_constant);
+        paths.extend(fields.map(|field| format!("{}.{}", owner.head.name, field.name)));
+    }
+    paths
 }
 
 /// Returns the path of each Protobuf `float` or `double` field whose default is rounded by normalizing, with the

@@ -152,7 +152,10 @@ fn registry_error_response(error: &RegistryError, route: Option<&Route>) -> Erro
         Error::TargetDisabled(..) => Code::Disabled,
         Error::ConfigNotSet(..) => Code::ConfigNotSet,
         Error::ModeNotSet(..) => Code::ModeNotSet,
-        Error::Incompatible(..) | Error::IncompatibleAssociation(..) | Error::EncryptionEnds(..) => Code::Incompatible,
+        Error::Incompatible(..)
+        | Error::IncompatibleAssociation(..)
+        | Error::EncryptionEnds(..)
+        | Error::ConfigEndsEncryption(_) => Code::Incompatible,
         Error::InvalidSchema(..) => Code::InvalidSchema,
         Error::InvalidVersion(..) => Code::InvalidVersion,
         Error::InvalidLevel => Code::InvalidLevel,

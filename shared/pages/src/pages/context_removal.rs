@@ -96,7 +96,9 @@ impl Remains {
         for setting in [Setting::Mode, Setting::Config] {
             for scope in &self.scopes {
                 if in_force::stored(page, setting, scope).await?.is_some() {
-                    page.api.change(calls::reset(setting, scope)).await?;
+                    page.api
+                        .change(calls::reset(setting, scope).allowing_plain_text(setting == Setting::Config))
+                        .await?;
                 }
             }
         }

@@ -1,6 +1,7 @@
 //! Refuses the requests after which a field that should be encrypted is written as plain text
 //! (`docs/guides/field-encryption.md`). `REGISTRAR_EXACT_CONFLUENT` turns all of this off.
 
+mod configurations;
 mod producers;
 mod successors;
 

@@ -6,14 +6,21 @@ use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_contracts::find_ended_encryption;
 use registrar_formats::{Schema, SchemaError};
-use registrar_model::{SchemaContent, Subject, Version};
+use registrar_model::{Mode, SchemaContent, Subject, Version};
 use registrar_store::VersionRow;
 
 impl Registry {
-    /// Returns a handle whose deletes and changes of state may end the encryption of a field, if `is_allowed`.
+    /// Returns a handle whose deletes, undeletes and changes of a state or configuration may end the encryption of a
+    /// field, if `is_allowed`.
     #[must_use]
     pub fn allowing_plain_text(&self, is_allowed: bool) -> Self {
         Self { allows_plain_text: is_allowed, ..self.clone() }
+    }
+
+    /// Returns whether this request may end an encryption in a scope with this `mode`, because it says so or is a copy.
+    pub(super) fn may_end_encryption(&self, mode: Mode) -> bool {
+        let is_copied = mode.takes_ids() || self.original.is_some();
+        self.allows_plain_text || self.settings.exact_confluent || is_copied
     }
 
     /// Refuses to delete or disable the version in `row`, if `next` is the latest then and encrypts less.
@@ -23,23 +30,83 @@ impl Registry {
         row: &VersionRow,
         next: Option<Version>,
     ) -> Result<(), Abort> {
-        let is_copied = state.mode().takes_ids() || self.original.is_some();
-        let is_exempt = self.allows_plain_text || self.settings.exact_confluent || is_copied;
-        let Some(next) = next.filter(|_| !is_exempt && state.head.latest == Some(row.version)) else { return Ok(()) };
+        if self.may_end_encryption(state.mode()) || state.head.latest != Some(row.version) {
+            return Ok(());
+        }
+        let Some(next) = next else { return Ok(()) };
+        self.refuse_plain_latest(state, row.clone(), next).await
+    }
 
+    /// Refuses to undelete or enable the version in `row`, if it is the latest then, and encrypts less than the version
+    /// that producers got last.
+    pub(crate) async fn refuse_plain_return(&self, state: &SubjectState, row: &VersionRow) -> Result<(), Abort> {
+        if self.may_end_encryption(state.mode()) || state.head.latest >= Some(row.version) {
+            return Ok(());
+        }
+        let former = match state.head.latest {
+            Some(latest) => self.store.version(&state.subject, latest).await?,
+            None => self.last_served(state, row).await?,
+        };
+        match former {
+            Some(former) if former.version != row.version => self.refuse_plain_latest(state, former, row.version).await,
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the newest version of a subject that has no latest one, to compare the `returning` version with. It skips
+    /// those that were withdrawn before the whole subject was deleted, so that the subject can return as it was.
+    async fn last_served(
+        &self,
+        state: &SubjectState,
+        returning: &VersionRow,
+    ) -> Result<Option<VersionRow>, RegistryError> {
+        let SubjectState { subject, head, .. } = state;
+        let counts = |row: &VersionRow| {
+            let is_of_same_delete = returning.is_deleted_with_subject(head) && row.was_deleted_with_subject(head);
+            if is_of_same_delete || row.is_deleted_with_subject(head) {
+                !row.state.is_disabled()
+            } else {
+                row.created_at_revision > head.deleted_through
+            }
+        };
+
+        let Some(number) = head.highest.filter(|highest| *highest != returning.version || !counts(returning)) else {
+            return Ok(None);
+        };
+        let highest = self.store.version(subject, number).await?;
+        if highest.as_ref().is_some_and(counts) {
+            return Ok(highest);
+        }
+        Ok(self.store.nearest_below(subject, number, counts).await?.or(highest))
+    }
+
+    /// Refuses to make the version `next` the latest in place of the one in `former`, if it encrypts less.
+    async fn refuse_plain_latest(&self, state: &SubjectState, former: VersionRow, next: Version) -> Result<(), Abort> {
         let subject = &state.subject;
-        let Some(old) = self.content_of(subject, row.clone()).await?.filter(has_running_rule) else { return Ok(()) };
+        let Some(old) = self.content_of(subject, former).await?.filter(has_running_rule) else { return Ok(()) };
         let next_row = self.store.version(subject, next).await?.ok_or(Abort::Conflict)?;
         let new = self.content_of(subject, next_row).await?.ok_or(Abort::Conflict)?;
 
-        let fields = match ended_fields(&self.parsed(subject, old).await?, &self.parsed(subject, new).await?) {
-            Ok(fields) if fields.is_empty() => return Ok(()),
-            Ok(fields) if self.sees(subject) => fields,
-            // Neither a hidden name nor a failed comparison lets the request pass.
-            _ => Vec::new(),
-        };
+        let (old, new) = (self.parsed(subject, old).await?, self.parsed(subject, new).await?);
+        let Some(fields) = self.fields_to_refuse(subject, &old, &new) else { return Ok(()) };
         self.confirm_unchanged(state).await?;
         Err(RegistryError::EncryptionEnds(next, fields).into())
+    }
+
+    /// Returns the fields for a refusal to name, or `None` if `new` encrypts all that `old` does. The list is empty if the
+    /// caller may not read `subject`, or if the versions cannot be compared.
+    pub(super) fn fields_to_refuse(
+        &self,
+        subject: &Subject,
+        old: &ParsedVersion,
+        new: &ParsedVersion,
+    ) -> Option<Vec<String>> {
+        match ended_fields(old, new) {
+            Ok(fields) if fields.is_empty() => None,
+            Ok(fields) if self.sees(subject) => Some(fields),
+            // Neither a hidden name nor a failed comparison lets the request pass.
+            _ => Some(Vec::new()),
+        }
     }
 
     /// Returns the fields that the latest version of `subject` encrypts here, and that its latest version in `other` has as

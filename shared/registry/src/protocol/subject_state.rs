@@ -99,6 +99,12 @@ impl SubjectState {
         self.head.config.as_ref().and_then(|_| self.chain().nearest())
     }
 
+    /// Returns the options that would be in force if the subject's own configuration were `own`, without the server's
+    /// defaults.
+    pub(crate) fn in_force_with(&self, own: Option<&Config>) -> Config {
+        ConfigChain { subject: own, ..self.chain() }.in_force()
+    }
+
     /// Returns the revision number of the settings of the subject's context. It is `None` if the context has no
     /// settings item of its own, as for the default context.
     pub(crate) fn context_revision(&self) -> Option<u64> {

@@ -72,7 +72,7 @@ impl Registry {
 
     /// Returns the newest version of a subject that has only soft-deleted or disabled ones. Its topic may still have records
     /// and producers.
-    async fn newest_withdrawn(&self, state: &SubjectState) -> Result<Option<SchemaContent>, RegistryError> {
+    pub(crate) async fn newest_withdrawn(&self, state: &SubjectState) -> Result<Option<SchemaContent>, RegistryError> {
         let Some(highest) = state.head.highest.filter(|_| state.head.total > 0) else { return Ok(None) };
         match self.store.version(&state.subject, highest).await? {
             Some(row) => self.content_of(&state.subject, row).await,

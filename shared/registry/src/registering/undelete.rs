@@ -116,8 +116,8 @@ impl Registry {
         Ok(StatedVersion::of(subject, &row))
     }
 
-    /// Checks a soft-deleted version as if it were registered again: the mode, its references, the content rules and,
-    /// without `force`, its compatibility with the live versions.
+    /// Checks a soft-deleted version as if it were registered again: the mode, its references, the content rules, its
+    /// encryption and, without `force`, its compatibility with the live versions.
     async fn check_undelete(
         &self,
         state: &SubjectState,
@@ -152,6 +152,9 @@ impl Registry {
 
         Box::pin(self.check_undeleted(state, &incoming)).await?;
         incoming.check_target_states(state)?;
+        if !row.state.is_disabled() && !assumed.has_above(row.version) {
+            Box::pin(self.refuse_plain_return(state, row)).await?;
+        }
         if is_import || force {
             return Ok(CheckedUndelete { targets, is_lowest: false });
         }

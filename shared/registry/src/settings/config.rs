@@ -136,6 +136,7 @@ impl Registry {
         self.check_config_response_size(old.as_ref(), new.as_ref())?;
 
         if needs_write(old.as_ref(), new.as_ref()) {
+            self.refuse_plain_scope(&settings, new.as_ref()).await?;
             self.require_layout_for(new.as_ref(), settings.layout()).await?;
             let stored = new.clone();
             let effects = effects::of_config(target.subject(), old.as_ref(), new.as_ref());
@@ -166,6 +167,7 @@ impl Registry {
         self.check_config_response_size(old.as_ref(), new.as_ref())?;
 
         if needs_write(old.as_ref(), new.as_ref()) {
+            Box::pin(self.refuse_plain_subject(&state, new.as_ref())).await?;
             self.require_layout_for(new.as_ref(), state.layout()).await?;
             let effects = effects::of_config(Some(subject.clone()), old.as_ref(), new.as_ref());
             self.write_settings(&state, new.as_ref(), state.head.mode, effects).await?;

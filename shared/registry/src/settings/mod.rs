@@ -15,4 +15,5 @@ mod target;
 
 pub use overrides::ContextOverrides;
 pub use precondition::{Precondition, SettingStamp, SettingStates};
+pub(crate) use scope_settings::ScopeSettings;
 pub(crate) use target::SettingTarget;

@@ -3,7 +3,7 @@
 use super::SettingTarget;
 use crate::retry::{Abort, restart_unless};
 use crate::{Registry, RegistryError};
-use registrar_model::{Config, ConfigChain, EarlierRule, Mode};
+use registrar_model::{Config, ConfigChain, EarlierRule, Mode, Subject};
 use registrar_store::{
     Effect, Key, Layout, PackedRules, ProtocolStep, Scope, SettingsChange, SettingsItem, SettingsPart, SettingsSeen,
     set_scope,
@@ -57,6 +57,18 @@ impl ScopeSettings {
     /// Returns the options in force at this scope, without the server's defaults.
     pub(crate) fn config_in_force(&self) -> Config {
         self.chain().in_force()
+    }
+
+    /// Returns the options that would be in force at this scope if its own configuration were `own`.
+    pub(crate) fn in_force_with(&self, own: Option<&Config>) -> Config {
+        let chain = self.chain();
+        let global = if self.target == SettingTarget::Global { None } else { chain.global };
+        ConfigChain { global, context: own, ..chain }.in_force()
+    }
+
+    /// Returns this scope as a subject with an empty name. The top level is the default context.
+    pub(crate) fn subject(&self) -> Subject {
+        self.target.subject().unwrap_or_else(|| Subject::parse(""))
     }
 
     /// Returns the table's layout, or `None` if no process has written it yet.

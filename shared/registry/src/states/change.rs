@@ -118,6 +118,7 @@ impl Registry {
             Box::pin(self.refuse_plain_successor(read, row, next)).await?;
             next
         } else {
+            Box::pin(self.refuse_plain_return(read, row)).await?;
             read.head.latest.max(Some(row.version))
         };
         let lookup = self.store.lookup(subject, row.equality).await?;

@@ -2,7 +2,7 @@
 
 use super::{PulledFile, RequestedSchema};
 use crate::files::tree::is_skipped;
-use registrar_client::Reporter;
+use registrar_client::{Failure, Reporter};
 use std::collections::HashMap;
 
 /// The most bytes of a subject's name in the name of one file or folder. File systems take 255, with the extension.
@@ -49,15 +49,50 @@ pub(super) fn separate_names(asked: &mut [RequestedSchema]) {
     }
 }
 
-/// Warns of pulled files whose names differ only in case. Imports, and subjects that are named one by one, are not
-/// renamed to avoid this, because other files and scripts rely on their file names.
-pub(super) fn warn_of_case_collisions(files: &[&PulledFile], reporter: &dyn Reporter) {
+/// Returns a clause for each pair of pulled files whose names differ only in case. Imports, and subjects that are named
+/// one by one, are not renamed to avoid this, because other files and scripts rely on their file names.
+fn case_collisions<'a>(files: impl Iterator<Item = &'a PulledFile>) -> impl Iterator<Item = String> {
     let mut seen = HashMap::new();
-    for PulledFile { file, .. } in files {
-        if let Some(other) = seen.insert(file.to_lowercase(), file) {
-            reporter.warn(&format!(
-                "{other} and {file} differ only in case, so macOS and Windows usually keep only one; pull them into separate folders"
-            ));
-        }
+    files.filter_map(move |PulledFile { file, .. }| {
+        seen.insert(file.to_lowercase(), file).map(|other| format!("{other} and {file} differ only in case"))
+    })
+}
+
+/// Fails if the names of two files differ only in case, and their folder `ignores_case`, which is asked only then.
+pub(super) fn refuse_case_collisions<'a>(
+    files: impl Iterator<Item = &'a PulledFile>,
+    ignores_case: impl FnOnce() -> bool,
+) -> Result<(), Failure> {
+    match case_collisions(files).next() {
+        Some(collision) if ignores_case() => Err(format!(
+            "{collision}, and this folder would keep only one; nothing is written, so pull them into separate folders, or \
+             onto a volume that tells case apart"
+        )
+        .into()),
+        _ => Ok(()),
+    }
+}
+
+/// Warns of pulled files whose names differ only in case, since a clone on another machine may lose one.
+pub(super) fn warn_of_case_collisions(files: &[&PulledFile], reporter: &dyn Reporter) {
+    for collision in case_collisions(files.iter().copied()) {
+        reporter
+            .warn(&format!("{collision}, so macOS and Windows usually keep only one; pull them into separate folders"));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_that_differ_in_case_are_refused_only_in_a_folder_that_ignores_case() {
+        let files = ["Loads.avsc", "trips.avsc", "loads.avsc"]
+            .map(|name| PulledFile { file: name.to_owned(), ..PulledFile::default() });
+
+        let refusal = refuse_case_collisions(files.iter(), || true).unwrap_err();
+        assert!(refusal.message.starts_with("Loads.avsc and loads.avsc differ only in case"));
+        assert!(refuse_case_collisions(files.iter(), || false).is_ok());
+        assert!(refuse_case_collisions(files[..2].iter(), || true).is_ok());
     }
 }

@@ -9,6 +9,7 @@
 //!
 //! Whatever else differs, such as IDL or a numbered version, is left to its author with a warning.
 
+use super::contracts::ended_fields;
 use super::destination::Destination;
 use super::names::find_free_name;
 use super::{Pull, PulledFile, RequestedSchema};
@@ -20,7 +21,7 @@ use crate::review::compare_spelling;
 use crate::review::history::own_text::has_own_text_of;
 use crate::review::registered::{self, HistoryDepth};
 use registrar_client::Failure;
-use registrar_explain::hazards::{Contract, HazardKind, find_hazards};
+use registrar_explain::hazards::Contract;
 use registrar_formats::advice::Likeness;
 use registrar_formats::json_text::indented;
 use registrar_model::SchemaType;
@@ -247,9 +248,7 @@ fn refuse_lost_tags(node: &SchemaNode, subject: &str, version: &LinkedSchema) ->
     let (Ok(own), Ok(pulled)) = (node.schema.parsed(), version.parsed()) else { return Ok(()) };
     let [own, pulled] = [&own, &pulled].map(|schema| Contract::new(schema, &[]).with_rules(&rules));
 
-    let hazards = find_hazards(None, Some(own), pulled).into_iter();
-    let fields: Vec<_> =
-        hazards.filter(|hazard| hazard.kind == HazardKind::EncryptionEnds).map(|hazard| hazard.name).collect();
+    let fields = ended_fields(own, pulled);
     if fields.is_empty() {
         return Ok(());
     }

@@ -6,7 +6,7 @@ use super::{Pull, PulledFile, names};
 use crate::files::input::Syntax;
 use crate::files::tree::{real_path, relative};
 use registrar_client::Failure;
-use registrar_text::{FileBatch, WriteError};
+use registrar_text::{FileBatch, WriteError, ignores_case};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -95,6 +95,7 @@ impl Pull<'_> {
         }
 
         // Every target is checked first, so that a refusal leaves the folder as it was.
+        names::refuse_case_collisions(self.files.values(), || ignores_case(folder))?;
         for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
             self.check_target(folder, path, pulled, replaces)?;
         }
@@ -106,6 +107,10 @@ impl Pull<'_> {
         let has_shared_types = self.keeps_references && files.iter().any(|file| !file.imported_sources.is_empty());
         let needs_rules = self.is_tree || self.repeats_a_record() || has_shared_types || self.has_contracts();
         let rules = destination.plan_rules(&files, &self.contracts, needs_rules)?;
+        let unrecorded = Box::pin(self.find_unrecorded_encryption(&destination)).await?;
+        if let Some(first) = unrecorded.iter().find(|one| replaces || !one.file.is_kept) {
+            return Err(first.refusal());
+        }
         self.write_files(folder, rules.as_ref()).map_err(|error| error.to_string())?;
 
         self.warn_of_differing_imports(folder, &differing_imports);
@@ -116,6 +121,9 @@ impl Pull<'_> {
         }
         self.warn_of_whole_files();
         self.warn_of_unrecorded_contracts(&destination);
+        for one in unrecorded {
+            self.reporter.warn(&one.warning());
+        }
         self.note_unrecorded_references(&destination);
         self.warn_of_other_levels(&destination);
         self.report_configured_owners(&destination);

@@ -1,42 +1,109 @@
-//! Warns of Protobuf defaults that a registry stores with another meaning than `protoc` gives them.
+//! Refuses Protobuf defaults that a registry would store with another meaning than `protoc` gives them.
+//!
+//! Leaving such a file unnormalized unasked is no remedy, because producers with `normalize.schemas=true` would not find
+//! it.
 
+use super::{Push, Step};
+use crate::project::config::PROJECT_FILE;
 use crate::project::graph::SchemaNode;
-use registrar_formats::advice::{enums_with_moved_default, rounded_defaults};
+use crate::review::Finding;
+use registrar_formats::Schema;
+use registrar_formats::advice::{enums_with_moved_default, fields_with_moved_default, rounded_defaults};
 use registrar_model::SchemaType;
-use registrar_text::tokens;
+use registrar_text::{Token, name_some, tokens};
 
-/// Returns a warning for each default value of a Protobuf file whose meaning changes when a registry stores the file.
-pub(super) fn changed_defaults(node: &SchemaNode) -> Vec<String> {
-    let source = &node.schema.own;
-    let mut warnings = Vec::new();
-    if source.schema_type != SchemaType::Protobuf
-        || node.normalized_text().is_some_and(|text| text.starts_with("syntax = \"proto3\""))
-    {
-        return warnings;
+/// A default whose meaning changes when a registry stores its file.
+enum ChangedDefault {
+    /// A field reads as another value, and the sentence says how to avoid that.
+    Avoidable(String),
+    /// The project has asked for the change, no field relies on the default, or no spelling avoids the change.
+    Tolerated(String),
+}
+
+impl Push<'_> {
+    /// Returns the refusal of a step whose new version would give a field another default than its file does. It warns
+    /// of the changed defaults that refuse nothing.
+    pub(super) fn check_defaults(&self, step: &Step) -> Option<Finding> {
+        let node = &self.graph.nodes[step.node];
+        let is_proto3 = || node.normalized_text().is_some_and(|text| text.starts_with("syntax = \"proto3\""));
+        if node.schema.own.schema_type != SchemaType::Protobuf || is_proto3() {
+            return None;
+        }
+
+        let mut refusals = Vec::new();
+        for change in self.changed_by_normalizing(node).into_iter().chain(changed_by_escapes(&node.schema.own.text)) {
+            match change {
+                ChangedDefault::Avoidable(message) => refusals.push(message),
+                ChangedDefault::Tolerated(message) => self.options.reporter.warn(&format!("{}: {message}", step.file)),
+            }
+        }
+        (!refusals.is_empty()).then(|| Finding::new("DEFAULT_NOT_STORED", refusals.join("; ")))
     }
 
-    if node.normalized_text().is_some()
-        && let Ok(schema) = node.schema.parsed()
-    {
-        for name in enums_with_moved_default(&schema) {
-            warnings.push(format!(
-                "normalizing sorts the enum {name}, which changes its default; give its fields a `default`"
-            ));
+    fn changed_by_normalizing(&self, node: &SchemaNode) -> Vec<ChangedDefault> {
+        let (Some(_), Ok(schema)) = (node.normalized_text(), node.schema.parsed()) else { return Vec::new() };
+        let remedy = format!("set `normalize = false` for this file in {PROJECT_FILE}");
+        let is_asked_for = node.settings.normalize.is_some();
+        let change = if is_asked_for { ChangedDefault::Tolerated } else { ChangedDefault::Avoidable };
+
+        let mut changes = Vec::new();
+        let enums = enums_with_moved_default(&schema);
+        if !enums.is_empty() {
+            let cause = format!("normalizing sorts the enum {}", name_some(&enums));
+            let fields = self.fields_with_moved_default(node, &schema);
+            changes.push(if fields.is_empty() {
+                ChangedDefault::Tolerated(format!("{cause}, so a field of that type in another file needs a `default`"))
+            } else {
+                let fields = name_some(&fields);
+                change(format!(
+                    "{cause}, which changes the default of {fields}, so give each field a `default`, or {remedy}"
+                ))
+            });
         }
         for (name, value) in rounded_defaults(&schema) {
-            warnings.push(format!("normalizing rounds the default of {name} to {value}; `normalize = false` keeps it"));
+            changes.push(change(format!("normalizing rounds the default of {name} to {value}, so {remedy}")));
         }
+        changes
     }
 
-    for [name, sign, value] in tokens(&source.text).array_windows() {
-        if (name.text, sign.text) == ("default", "=") && escapes_high_byte(value.text) {
-            warnings.push(format!(
-                "the default in line {} changes, because a registry takes each escaped byte for a character",
-                value.line
-            ));
-        }
+    /// Returns the fields, in the file of `node` and in the pushed files that import it, that default to the first
+    /// constant of an enum which normalizing sorts. `schema` is that of `node`.
+    fn fields_with_moved_default(&self, node: &SchemaNode, schema: &Schema) -> Vec<String> {
+        let is_importer = |other: &&SchemaNode| {
+            other.schema.imports.iter().any(|import| import.schema.path() == node.schema.own.path())
+        };
+        let users = self.graph.nodes.iter().filter(is_importer).filter_map(|other| other.schema.parsed().ok());
+        let mut fields = fields_with_moved_default(schema, schema);
+        fields.extend(users.flat_map(|user| fields_with_moved_default(schema, &user)));
+        fields
     }
-    warnings
+}
+
+/// Returns the defaults in a Protobuf text that have an escaped byte above 127.
+fn changed_by_escapes(text: &str) -> Vec<ChangedDefault> {
+    let tokens = tokens(text);
+    let mut changes = Vec::new();
+    for (position, [name, sign, value]) in tokens.array_windows().enumerate() {
+        if (name.text, sign.text) != ("default", "=") || !escapes_high_byte(value.text) {
+            continue;
+        }
+        let cause = format!(
+            "the default in line {} changes, because a registry takes each escaped byte for a character",
+            value.line
+        );
+        changes.push(if is_of_string_field(&tokens[..position]) {
+            ChangedDefault::Avoidable(format!("{cause}, so write the characters themselves"))
+        } else {
+            ChangedDefault::Tolerated(cause)
+        });
+    }
+    changes
+}
+
+/// Returns whether the tokens `before` an option end within the options of a field with the type `string`.
+fn is_of_string_field(before: &[Token<'_>]) -> bool {
+    let start = before.array_windows().rfind(|[_, _, _, _, bracket]| bracket.is_sign && bracket.text == "[");
+    start.is_some_and(|[field_type, ..]| field_type.text == "string")
 }
 
 fn escapes_high_byte(literal: &str) -> bool {

@@ -1,7 +1,6 @@
 //! Finds out before the first write whether the registry would accept each step of a push. A registrar answers dry
 //! runs; for other registries, the checks run here.
 
-use super::defaults::changed_defaults;
 use super::judged::Checks;
 use super::judging::Evidence;
 use super::plan::ComparedStep;
@@ -139,10 +138,15 @@ impl Push<'_> {
                 step.refuse_for(Finding::of_fault(&fault, &node.schema.own));
                 return Ok(Checks::default());
             }
-            for warning in changed_defaults(node) {
-                self.options.reporter.warn(&format!("{}: {warning}", step.file));
-            }
             dry_run = self.dry_run_unless_registered(step, &evidence.stored, requests).await?;
+        }
+
+        // The dry run may have shown that the registry has the file already.
+        if step.adds_version()
+            && let Some(finding) = self.check_defaults(step)
+        {
+            step.refuse_for(finding);
+            return Ok(Checks::default());
         }
 
         // The dry run of a numbered file may be that of a subject which its earlier files have yet to create.

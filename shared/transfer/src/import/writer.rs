@@ -136,7 +136,8 @@ async fn copy_version(
         return Ok(Some(Finding::text(&key.subject, format!("version {}: {why}", key.number))));
     }
     if plan.undeletes.contains(key) {
-        api.change(destination.if_id(key, id, calls::undelete(shown(&key.subject), key.number))).await?;
+        let undelete = calls::undelete(shown(&key.subject), key.number).allowing_plain_text(true);
+        api.change(destination.if_id(key, id, undelete)).await?;
     }
 
     // Only a live version takes a state, so this precedes its soft delete.
@@ -172,7 +173,9 @@ async fn write_state(destination: Target<'_>, source: &Inventory, key: &VersionK
     let since = history(source, key).and_then(|history| history.get("since"));
     let call = match since {
         Some(since) => restore("state", key, Some(&json!({ "ts": since })), &json!({ "state": state, "note": note })),
-        None => calls::set_noted_state(shown(&key.subject), key.number, state, note).read_as(),
+        None => {
+            calls::set_noted_state(shown(&key.subject), key.number, state, note).allowing_plain_text(true).read_as()
+        }
     };
     destination.api.change_if_present(destination.if_id(key, Some(version.id), call)).await
 }
@@ -251,7 +254,8 @@ async fn write_setting(
     let api = destination.api;
     match (kind, source.setting(*kind, scope)) {
         (_, None) => {
-            let reset = destination.if_config_unchanged(scope, calls::reset(Setting::Config, scope)).await?;
+            let reset = calls::reset(Setting::Config, scope).allowing_plain_text(true);
+            let reset = destination.if_config_unchanged(scope, reset).await?;
             api.change_if_present(reset).await?;
             Ok(None)
         }
@@ -276,7 +280,7 @@ async fn write_setting(
             {
                 request[NOT_INHERITED] = json!([]);
             }
-            let update = calls::set(Setting::Config, scope, request);
+            let update = calls::set(Setting::Config, scope, request).allowing_plain_text(true);
             let conditional_update = destination.if_config_unchanged(scope, update).await?;
             api.attempt(conditional_update, refuses_setting).await
         }

@@ -6,8 +6,10 @@ use crate::advice::cause::{Cause, brief};
 use crate::advice::loss_kind::LossKind;
 use crate::direction::Direction;
 use crate::json::model::Graph;
+use crate::json::parsing::parse::load_with_definitions;
 use crate::json::written::DocumentCursor;
-use crate::{Budget, Exceeded};
+use crate::json_text::Value;
+use crate::{Budget, Exceeded, NamedText};
 use registrar_model::Policy;
 use std::collections::HashSet;
 
@@ -16,18 +18,35 @@ const DEFINITION_MAPS: [&str; 2] = ["definitions", "$defs"];
 const OF_RECORDS: [&str; 10] =
     ["properties", "patternProperties", "items", "$ref", "allOf", "anyOf", "oneOf", "if", "enum", "const"];
 
+/// A version's model, and the texts of its references.
+type Version<'a> = (&'a Graph, &'a [NamedText]);
+
 /// Returns the changes of definitions after which an importer refuses records. There are none if `old` describes records.
 pub(super) fn find_losses(
-    new: &Graph,
-    old: &Graph,
+    new: Version<'_>,
+    old: Version<'_>,
     direction: Direction,
     budget: &mut Budget,
 ) -> Result<Vec<Cause>, Exceeded> {
-    let [new_root, old_root] = [new, old].map(DocumentCursor::root);
-    if OF_RECORDS.iter().any(|keyword| old_root.get(keyword).is_some()) {
+    let has = |keyword: &&str| DocumentCursor::root(old.0).get(keyword).is_some();
+    if OF_RECORDS.iter().any(has) || !DEFINITION_MAPS.iter().any(has) {
         return Ok(Vec::new());
     }
 
+    let (whole_new, whole_old) = (with_definitions(new), with_definitions(old));
+    compare(whole_new.as_ref().unwrap_or(new.0), whole_old.as_ref().unwrap_or(old.0), direction, budget)
+}
+
+/// Returns a model in which the references of unused definitions are resolved, or `None` if a definition is invalid. The
+/// usual model then serves, and leaves a change that depends on such a reference undecided.
+fn with_definitions((graph, references): Version<'_>) -> Option<Graph> {
+    let json = &graph.documents[0];
+    let maps = DEFINITION_MAPS.into_iter().filter_map(|map| json.root().get(map));
+    load_with_definitions(json, references, maps.flat_map(Value::members).map(|(_, definition)| definition)).ok()
+}
+
+fn compare(new: &Graph, old: &Graph, direction: Direction, budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
+    let [new_root, old_root] = [new, old].map(DocumentCursor::root);
     let mut found = Vec::new();
     for map in DEFINITION_MAPS {
         for name in old_root.names_in(map) {

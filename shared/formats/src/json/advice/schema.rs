@@ -73,6 +73,7 @@ impl JsonSchema {
         found: &mut Vec<Cause>,
     ) -> Result<(), Exceeded> {
         let former_reader = former_reader.and_then(|schema| schema.graph().ok());
+        let (new_imports, old_imports) = (self.references(), old.references());
         match (self.graph(), old.graph()) {
             (Ok(new), Ok(old)) => {
                 let listing = losses::Listing::FirstOfEachProperty;
@@ -81,7 +82,7 @@ impl JsonSchema {
                 if former_reader.is_none() {
                     pair_losses::complete_removals(search, found, budget)?;
                     *found = value_claims::corrected(new, old, direction, found, budget)?;
-                    found.extend(definitions::find_losses(new, old, direction, budget)?);
+                    found.extend(definitions::find_losses((new, new_imports), (old, old_imports), direction, budget)?);
                 }
             }
             (Err(error), _) | (_, Err(error)) => {

@@ -154,6 +154,11 @@ impl<'a> Loader<'a> {
         Ok(())
     }
 
+    /// Queues a subschema that the root may not lead to.
+    pub(super) fn add_unused(&mut self, location: SchemaLocation) -> Result<(), SchemaError> {
+        self.at(location, Owner::Nobody).map(|_| ())
+    }
+
     /// Returns the next subschema to parse, with the id of the node that it will fill, or `None` if none is left.
     pub(super) fn next(&mut self) -> Result<Option<(NodeId, NodePlace)>, SchemaError> {
         while self.queue.is_empty()

@@ -4,7 +4,7 @@
 use super::bodies::read;
 use crate::endpoints::common::pending_response::{SentTexts, limit_response_size};
 use crate::protocol::conditions::{IF_MODE, IF_TAG};
-use crate::protocol::parameters::{DEFAULT_TO_GLOBAL, STORED};
+use crate::protocol::parameters::{ALLOW_PLAIN, DEFAULT_TO_GLOBAL, STORED};
 use crate::protocol::shape::Shape::Named;
 use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
 use crate::service::route::{Route, RouteInfo, Success};
@@ -12,7 +12,7 @@ use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{
-    ConfigNotSet, Denied, InvalidLevel, InvalidRuleSet, InvalidSubject, SchemaTooLarge, SubjectNotFound,
+    ConfigNotSet, Denied, Incompatible, InvalidLevel, InvalidRuleSet, InvalidSubject, SchemaTooLarge, SubjectNotFound,
 };
 use registrar_model::Update;
 use registrar_registry::{RegistryError, SettingStamp};
@@ -76,8 +76,8 @@ pub(crate) static PUT_TOP: Route = Route::put(
 )
 .conditional()
 .named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
-.errors(&[InvalidLevel, Denied, SchemaTooLarge, InvalidRuleSet])
-.query(&[&IF_TAG]);
+.errors(&[Incompatible, InvalidLevel, Denied, SchemaTooLarge, InvalidRuleSet])
+.query(&[&ALLOW_PLAIN, &IF_TAG]);
 
 pub(crate) static PUT: Route = Route::put(
     "/config/{subject}",
@@ -93,9 +93,9 @@ pub(crate) static PUT: Route = Route::put(
 )
 .conditional()
 .details("The subject need not exist. It inherits each option that it does not set.")
-.query(&[&IF_MODE, &IF_TAG])
+.query(&[&ALLOW_PLAIN, &IF_MODE, &IF_TAG])
 .named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
-.errors(&[InvalidLevel, Denied, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
+.errors(&[Incompatible, InvalidLevel, Denied, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
 
 async fn put(mut call: Call) -> HandlerResult {
     let update = call.read("updateConfig.request", read)?;
@@ -104,7 +104,8 @@ async fn put(mut call: Call) -> HandlerResult {
     if let Some(room) = call.room {
         call.registry = limit_response_size(room, call.registry, Some(sent.clone()));
     }
-    let config = call.registry().set_config(call.scope().as_ref(), update).await?;
+    let registry = call.registry().allowing_plain_text(call.query.flag(&ALLOW_PLAIN));
+    let config = registry.set_config(call.scope().as_ref(), update).await?;
     if let Some(warning) = &warning {
         tracing::warn!("a configuration has got a policy that is not implemented: {warning}");
     }
@@ -125,8 +126,8 @@ pub(crate) static DELETE_TOP: Route = Route::delete(
     },
 )
 .conditional()
-.errors(&[Denied])
-.query(&[&IF_TAG]);
+.errors(&[Incompatible, Denied])
+.query(&[&ALLOW_PLAIN, &IF_TAG]);
 
 pub(crate) static DELETE: Route = Route::delete(
     "/config/{subject}",
@@ -141,9 +142,10 @@ pub(crate) static DELETE: Route = Route::delete(
     },
 )
 .conditional()
-.query(&[&IF_MODE, &IF_TAG])
-.errors(&[SubjectNotFound, Denied]);
+.query(&[&ALLOW_PLAIN, &IF_MODE, &IF_TAG])
+.errors(&[SubjectNotFound, Incompatible, Denied]);
 
 async fn delete(call: Call) -> HandlerResult {
-    json(&api::Config::from(&call.registry().delete_config(call.scope().as_ref()).await?))
+    let registry = call.registry().allowing_plain_text(call.query.flag(&ALLOW_PLAIN));
+    json(&api::Config::from(&registry.delete_config(call.scope().as_ref()).await?))
 }

@@ -22,6 +22,7 @@ use registrar_registry::{AssumedLive, StatedVersion};
 
 const GROUP: &str = "Versions";
 const ERRORS: &[ErrorCode] = &[SubjectNotFound, VersionNotFound, InvalidVersion];
+const CHANGE_ERRORS: &[ErrorCode] = &[SubjectNotFound, VersionNotFound, InvalidVersion, Incompatible];
 const STATED: Success = Success::json("The version with its state.", Named(api::VersionState::NAME));
 
 const fn change(id: &'static str, summary: &'static str) -> RouteInfo {
@@ -91,8 +92,9 @@ pub(crate) static DEPRECATE: Route = Route::post(
 )
 .details("The version works as before, and responses about it have `Deprecation` and `Warning`. Only in registrar.")
 .writes()
+.query(&[&ALLOW_PLAIN])
 .optional_body(Object(&NOTE_REQUEST), r#"{"note":"Use version 3"}"#)
-.errors(ERRORS)
+.errors(CHANGE_ERRORS)
 .with_state_headers();
 
 async fn deprecate(call: Call) -> HandlerResult {
@@ -111,7 +113,7 @@ pub(crate) static DISABLE: Route = Route::post(
 .writes()
 .query(&[&ALLOW_PLAIN])
 .optional_body(Object(&NOTE_REQUEST), r#"{"note":"Use version 3"}"#)
-.errors(&[SubjectNotFound, VersionNotFound, InvalidVersion, Incompatible])
+.errors(CHANGE_ERRORS)
 .with_state_headers();
 
 async fn disable(call: Call) -> HandlerResult {
@@ -122,7 +124,8 @@ pub(crate) static ENABLE: Route =
     Route::post("/subjects/{subject}/versions/{version}/enable", &enable, change("enableVersion", "Enable a version"))
         .details("Only in registrar.")
         .writes()
-        .errors(ERRORS)
+        .query(&[&ALLOW_PLAIN])
+        .errors(CHANGE_ERRORS)
         .with_state_headers();
 
 async fn enable(call: Call) -> HandlerResult {
@@ -151,7 +154,7 @@ pub(crate) static UNDELETE: Route = Route::post(
      those that were deleted together with it and its subject. Only in registrar.",
 )
 .writes()
-.query(&[&FORCE_REGISTER, &NO_DRY_RUN, &IF_ID, &IF_MODE, &TRIAL_AFTER])
+.query(&[&FORCE_REGISTER, &ALLOW_PLAIN, &NO_DRY_RUN, &IF_ID, &IF_MODE, &TRIAL_AFTER])
 .errors(&[
     registrar_api::ErrorCode::ContentRuleBroken,
     Disabled,
@@ -172,13 +175,14 @@ async fn undelete(call: Call) -> HandlerResult {
         ));
     };
     let (subject, force) = (call.subject(), call.query.flag(&FORCE_REGISTER));
+    let registry = call.registry().allowing_plain_text(call.query.flag(&ALLOW_PLAIN));
     let Some(earlier) = call.query.first(&TRIAL_AFTER) else {
-        return respond(&call.registry().undelete_version(&subject, version, force).await?);
+        return respond(&registry.undelete_version(&subject, version, force).await?);
     };
 
     let invalid = || RequestError::BadRequest("Query parameter 'trialAfter' is not a list such as 2-5,7".to_owned());
     let assumed = parse_assumed(earlier).ok_or_else(invalid)?;
-    respond(&call.registry().check_undelete_after(&subject, version, force, &assumed).await?)
+    respond(&registry.check_undelete_after(&subject, version, force, &assumed).await?)
 }
 
 fn parse_assumed(text: &str) -> Option<AssumedLive> {

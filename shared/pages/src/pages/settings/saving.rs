@@ -185,7 +185,7 @@ async fn save_config(
     update: Option<&Map<String, Value>>,
 ) -> Result<(), PageError> {
     let Some(update) = update.cloned() else {
-        return config.save(page, calls::reset(Setting::Config, scope)).await;
+        return config.save(page, calls::reset(Setting::Config, scope).allowing_plain_text(true)).await;
     };
-    config.save(page, calls::set(Setting::Config, scope, update.into())).await
+    config.save(page, calls::set(Setting::Config, scope, update.into()).allowing_plain_text(true)).await
 }

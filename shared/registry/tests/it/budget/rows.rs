@@ -273,7 +273,7 @@ async fn aliases(table: TestTable) -> Vec<Row> {
     let update = ConfigUpdate { alias: Update::Set("s".to_owned()), ..ConfigUpdate::default() };
     let name = subject("a");
     let set = registry.set_config(Some(&name), update);
-    bench.row("make a subject an alias", budget(2, 2.0, 8.0), set).await.unwrap();
+    bench.row("make a subject an alias", budget(3, 4.0, 8.0), set).await.unwrap();
     let options = VersionOptions::default();
     let seen = bench.row(
         "GET latest of an alias",

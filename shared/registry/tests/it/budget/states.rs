@@ -31,7 +31,7 @@ async fn one_subject(bench: &mut Bench) {
     assert_eq!(again.state.undated(), Deprecated);
     bench.row("GET the state", budget(1, 2.0, 0.0), registry.version_state(&s, number(3), false)).await.unwrap();
     bench.row("disable the latest version", budget(5, 5.0, 12.0), set(3, Disabled)).await.unwrap();
-    bench.row("enable a version", budget(4, 4.0, 12.0), set(3, Enabled)).await.unwrap();
+    bench.row("enable a version", budget(5, 5.0, 12.0), set(3, Enabled)).await.unwrap();
     bench.row("GET the summary, 3 versions", budget(2, 3.0, 0.0), registry.subject_summary(&s, false)).await.unwrap();
     registry.delete_version(&s, number(1), false).await.unwrap();
     let undeleted = registry.undelete_version(&s, Version::FIRST, false);

@@ -142,6 +142,10 @@ impl TryFrom<String> for LanguageName {
     }
 }
 
+fn has_disabled_encryption(rules: &Rules) -> bool {
+    rules.encryption_rules().iter().any(|found| found.rule.disabled)
+}
+
 impl LintExemptions {
     pub(crate) fn and(&self, more: Option<&Self>) -> Self {
         let both = || std::iter::once(self).chain(more);
@@ -302,6 +306,13 @@ impl Settings {
 
         let rules = (!rules.is_empty()).then_some(rules);
         (rules != self.rules).then(|| Self { rules, ..self.clone() })
+    }
+
+    /// Returns whether the schema's rules say that it does without encryption: by an empty list of domain rules, or by a
+    /// disabled encryption rule.
+    pub(crate) fn opts_out_of_encryption(&self) -> bool {
+        let domain_rules = self.rules.as_ref().and_then(|rules| rules.get("domainRules")?.as_array());
+        domain_rules.is_some_and(Vec::is_empty) || self.own_rules().is_ok_and(|rules| has_disabled_encryption(&rules))
     }
 
     /// Returns the metadata and rules that `push` sends with the schema.

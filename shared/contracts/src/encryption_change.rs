@@ -1,6 +1,6 @@
 //! Compares what clients encrypt before and after a change of data contract rules, without looking at any schema.
 
-use super::{EncryptionRule, Rules, has_type, rule_name, rule_tags};
+use crate::{EncryptionRule, Rules, has_type, rule_name, rule_tags};
 use registrar_model::Rule;
 use std::collections::BTreeSet;
 
@@ -62,6 +62,17 @@ impl EncryptionChange {
         let old_selections = selections(&before.client_encryption(), before);
         let new_selections = selections(&after.client_encryption(), after);
         is_comparable && old_selections.iter().all(|selection| selection.is_within(&new_selections))
+    }
+
+    /// Returns the parts of records, such as "the tag PII", that a client or a gateway encrypts under `before`, and that
+    /// no rule of `after` encrypts. The names and keys of the rules do not count.
+    pub fn proven_losses(before: &Rules, after: &Rules) -> Vec<String> {
+        let [old_selections, new_selections] = [before, after].map(|rules| {
+            let running = rules.encryption_rules().into_iter().filter(EncryptionRule::runs_anywhere);
+            selections(&running.map(|found| found.rule).collect::<Vec<_>>(), rules)
+        });
+        let lost = old_selections.into_iter().filter(|selection| !selection.is_within(&new_selections));
+        lost.map(Selection::describe).collect()
     }
 
     /// Returns whether something that was encrypted may now be plain text.
