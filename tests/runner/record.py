@@ -4,7 +4,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from runner.checkout import TreeHashes, tree_hashes
+from runner.checkout import TreeHashes, hashes_by_test_file, tree_hashes
 from runner.environment import switches
 
 FAILED = "failed"
@@ -17,26 +17,38 @@ def narrowing(env: Mapping[str, str]) -> list[str]:
     return sorted(switches(env).keys() - {"REGISTRAR_LONG", "REGISTRAR_OPTIMIZE"})
 
 
+def file_of(test: str) -> str:
+    return test.partition("::")[0]
+
+
 class Record:
-    """One file for each state of the code. A line has a test's id after the hash of the manual with which it passed, or after FAILED."""
+    """One file for each state of the code. A line has three parts.
+
+    They are the hash of the manual with which a test has passed, or else FAILED, the hash of the test's file, and the test's id.
+    """
 
     def __init__(self, root: Path, logs: Path, tree: TreeHashes) -> None:
-        self.root, self.tree = root, tree
+        self.root, self.tree, self.files = root, tree, hashes_by_test_file(root)
         self.path = logs / "passed" / tree.code
 
     def passed(self) -> dict[str, bool]:
         """Returns the tests that have passed on this code, and for each whether it has seen the present manual."""
         lines = self.path.read_text().split("\n")[:-1] if self.path.exists() else []
-        latest = {test: manual for manual, _, test in (line.partition(" ") for line in lines)}
+        parts = (line.split(" ", 2) for line in lines)
+        latest = {test: manual for manual, file, test in parts if file == self.files.get(file_of(test))}
         return {test: manual == self.tree.manual for test, manual in latest.items() if manual != FAILED}
 
     def note(self, has_passed: Mapping[str, bool]) -> None:
-        """A test during which the code has changed shows nothing about either state, so it is not noted."""
+        """A test during which the code or its file has changed shows nothing about either state, so it is not noted."""
         now = tree_hashes(self.root)
         if now.code != self.tree.code:
             return
 
         manual = self.tree.manual if now.manual == self.tree.manual else EDITED
+        unchanged = dict(self.files.items() & hashes_by_test_file(self.root).items())
+        lines = [f"{manual if is_pass else FAILED} {unchanged[file_of(test)]} {test}\n"
+                 for test, is_pass in has_passed.items() if file_of(test) in unchanged]
+
         self.path.parent.mkdir(parents=True, exist_ok=True)
         with self.path.open("a") as file:
-            file.write("".join(f"{manual if is_pass else FAILED} {test}\n" for test, is_pass in has_passed.items()))
+            file.write("".join(lines))

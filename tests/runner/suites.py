@@ -45,6 +45,8 @@ LONG_NEEDS = {
 }
 # These tests start Rust test programs or pack the functions, so they need the build even if REGISTRAR_BIN names the program.
 NEED_OWN_BUILD = "rust conformance emulator lambda bench clients/serializers clients/gateway".split()
+# These tests read or collect the other test files.
+READ_TEST_FILES = "lint tidy requirements runner/test_long_run.py runner/test_suites.py".split()
 
 
 def folders(names: Iterable[str]) -> list[str]:

@@ -1,7 +1,13 @@
-"""`tests/run --long` goes on with what has not passed, and an edit of the manual repeats only its readers."""
+"""`tests/run --long` goes on with what has not passed, and an edit of a test file or the manual repeats only its readers."""
+import ast
+import re
+from pathlib import Path
+
 import pytest
 
-from runner.checkout import MANUAL, tree_hashes
+from runner.checkout import MANUAL, TEST_FILE, listed_files, tree_hashes
+from runner.places import ROOT
+from runner.plugin.doc_readers import imported_names
 from runner.record import Record, narrowing
 
 DONE = "All tests of --long have passed"
@@ -19,6 +25,7 @@ TESTS = {
     "tests/cli/pages.py": "open('docs/README.md')",
     "tests/cli/other.py": '"""See docs/README.md for more."""',
     "tests/sso/test_page.py": "def test_page(): open('docs/README.md')",
+    "tests/tidy/test_files.py": "def test_sizes(): pass",
     "docs/README.md": "first",
 }
 
@@ -31,7 +38,7 @@ def test_a_long_run_repeats_only_what_a_change_can_affect(repository):
     for name, text in TESTS.items():
         repository.write(name, text)
     everything, printed = tests_of_a_run()
-    assert len(everything) == 6 and "1 tests of --long are left: tests/cli/test_scripts.py (1)" in printed, printed
+    assert len(everything) == 7 and "1 tests of --long are left: tests/cli/test_scripts.py (1)" in printed, printed
 
     repository.write("target/mended", "")
     tests, printed = tests_of_a_run()
@@ -42,9 +49,17 @@ def test_a_long_run_repeats_only_what_a_change_can_affect(repository):
     assert tests == {"marked", "script[cli/reader.py]", "page"} and DONE in printed
     assert repository.cargo_commands().count("install") == 1
 
+    repository.write("tests/sso/test_page.py", "def test_page(): pass")
+    tests, printed = tests_of_a_run()
+    assert tests == {"page", "sizes"} and DONE in printed
+    assert repository.cargo_commands().count("install") == 1
+
+    repository.write("tests/cli/other.py", "")
+    assert tests_of_a_run()[0] == everything
+
     repository.write("docs/reference/openapi.json", "{}")
     assert tests_of_a_run()[0] == everything
-    assert repository.cargo_commands().count("install") == 2
+    assert repository.cargo_commands().count("install") == 3
 
 
 def test_the_parts_have_each_test_once_also_when_they_are_resumed(repository):
@@ -73,20 +88,36 @@ def test_a_test_has_passed_only_on_the_tree_that_it_saw(repository, tmp_path):
     def record():
         return Record(repository.root, tmp_path, tree_hashes(repository.root))
 
-    repository.write("code", "first")
-    repository.write("README.md", "first")
+    def write(text, *names):
+        for name in names:
+            repository.write(name, text)
+
+    one, other = "tests/cli/test_scripts.py", "tests/bench/test_scripts.py"
+    write("first", "code", "README.md", one, other, "tests/bench/instructions.json")
     first = record()
-    first.note({"good": True, "flaky": True, "bad": False})
-    first.note({"flaky": False})
-    repository.write("README.md", "second")
-    first.note({"during an edit of the manual": True})
-    repository.write("code", "second")
-    first.note({"during a change": True})
+    first.note({f"{one}::good": True, f"{one}::flaky": True, f"{one}::bad": False, f"{other}::good": True})
+    first.note({f"{one}::flaky": False})
+    write("second", "tests/bench/instructions.json")
+    first.note({f"{other}::during an edit of its values": True})
+    assert record().passed() == {f"{one}::good": True}
+
+    write("second", "README.md")
+    first.note({f"{one}::during an edit of the manual": True})
+    write("second", "code")
+    first.note({f"{one}::during a change": True})
     assert record().passed() == {}
 
-    repository.write("code", "first")
-    repository.write("README.md", "first")
-    assert record().passed() == {"good": True, "during an edit of the manual": False}
+    write("first", "code", "README.md", "tests/bench/instructions.json")
+    assert record().passed() == {f"{one}::good": True, f"{other}::good": True, f"{one}::during an edit of the manual": False}
+
+
+@pytest.mark.needs("git-checkout")
+def test_nothing_imports_a_test_file():
+    """Otherwise an edit of that file would change tests that a long run does not repeat."""
+    trees = {name: ast.parse((ROOT / name).read_text()) for name in listed_files() if re.fullmatch(r"tests/.+\.py", name)}
+    stems = {Path(name).stem for name in trees if TEST_FILE.fullmatch(name)}
+    assert "test_long_run" in stems
+    assert [name for name, tree in trees.items() if any(stems & set(module.split(".")) for module in imported_names(tree))] == []
 
 
 @pytest.mark.parametrize(("name", "is_manual"), [
