@@ -156,8 +156,8 @@ class Call(BaseHTTPRequestHandler):
         return answer.status, answer.json
 
     def do_GET(self):
-        # The tests know a write by its path without the conditions.
-        self.sent_path, self.path = self.path, re.sub(r"[?&]if(Id|Mode|Match)=[^&]*", "", self.path)
+        # The tests know a write by its path without the conditions and the permission for plain text.
+        self.sent_path, self.path = self.path, re.sub(r"[?&](ifId|ifMode|ifMatch|allowPlain)=[^&]*", "", self.path)
         self.bytes = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.body = json.loads(self.bytes or "null")
         if self.command != "GET":

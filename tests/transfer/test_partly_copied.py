@@ -75,7 +75,7 @@ def refusing(target, is_refused, refusal=REFUSAL):
 
 
 @pytest.mark.parametrize("is_refused, kinds", [
-    (lambda call: call.path.startswith("/config/s?"), {("s", "config"), ("s", "mode")}),
+    (lambda call: call.path == "/config/s", {("s", "config"), ("s", "mode")}),
     (lambda call: (call.body or {}).get("resourceId") == "first", {("s", "associations"), ("s", "mode")}),
     (lambda call: call.body == {"mode": "READONLY"}, {("s", "mode")}),
     (lambda call: call.path == "/contexts", {(":.empty:", "context")}),
@@ -100,7 +100,7 @@ def test_a_missing_permission_for_a_setting_ends_the_import(source, target):
     source.register("s", A)
     source.configure("s", compatibility="FULL")
     denied = {"/config/s"}
-    denying = refusing(target, lambda call: call.path.split("?")[0] in denied, (403, {"error_code": 40301, "message": "not allowed"}))
+    denying = refusing(target, lambda call: call.path in denied, (403, {"error_code": 40301, "message": "not allowed"}))
     assert "not allowed" in run("import", denying, "--from", source.url, status=5).notes
     denied.clear()
     run("import", denying, "--from", source.url)
@@ -111,7 +111,7 @@ def test_a_watch_goes_on_beside_a_refused_setting(source, start):
     target = start(REGISTRAR_ID_RANGE="1000-1999")
     source.register("s", A)
     source.configure("s", compatibility="FULL")
-    with Command("import", refusing(target, lambda call: call.path.startswith("/config/s?")), "--from", source.url, "--watch", "600",
+    with Command("import", refusing(target, lambda call: call.path == "/config/s"), "--from", source.url, "--watch", "600",
                  "--keep-mode", ":.__GLOBAL:") as watch:
         watch.until(lambda: "following" in watch.notes)
         assert watch.finish(source, target, 3).kinds("differences") == {("s", "config")}

@@ -126,6 +126,6 @@ def test_diff_shows_the_changes_of_order_that_alter_records(online, tmp_path, ol
         lines = online("diff", *sides).stdout.splitlines()
         assert line in lines if line else not lines
 
-    write(tmp_path, {"registrar.toml": '[[subjects]]\nfiles = "new.proto"\ntopic = "pushed"\n', "old.proto": None})
+    write(tmp_path, {"registrar.toml": 'normalize = true\n[[subjects]]\nfiles = "new.proto"\ntopic = "pushed"\n', "old.proto": None})
     said(online("push"))
     assert not said(online("diff", "new.proto", "--subject", "pushed-value", "--exit-code"))
