@@ -61,10 +61,6 @@ def test_the_cost_of_pages_in_a_company(script):
     script("bench/company.py")
 
 
-def test_the_cost_of_access_control_at_full_size(rust_test):
-    rust_test("registrar-faults/it", "--quiet", "--show-output", "--test-threads=1", "access_budget::", env={"REGISTRAR_LONG": "1"})
-
-
 def test_every_command_and_page_has_a_row_of_growth(script):
     script("bench/scaling.py", *([] if is_long() else ["--shrink", "50"]))
 

@@ -3,7 +3,7 @@ import pytest
 
 from runner.places import TARGET
 
-pytestmark = pytest.mark.timeout(0)
+pytestmark = [pytest.mark.long, pytest.mark.timeout(0)]
 
 
 def test_the_libraries_build_alone(command):
@@ -13,7 +13,6 @@ def test_the_libraries_build_alone(command):
     command("cargo", "doc", "--no-deps", *libraries, env={"RUSTDOCFLAGS": "-D warnings"}, installs=True)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("path", ["install/library_example.py", "install/serializers_example.py"])
 def test_example(script, path):
     script(path, TARGET / "library-example", installs=True)

@@ -5,14 +5,19 @@
 //! separated by commas. `REGISTRAR_BIN` names another build of the program. `REGISTRAR_RECORD` names a file that gets every
 //! request and answer (`Record`), so that the answers of two versions can be compared.
 //!
+//! The sample has every case in the process, and a part of them over the other entry points.
+//!
 //! Cargo builds the program only for tests of this package, so the test is here and not in `tests/conformance`.
 
-use crate::entry_points::{LAMBDA, is_chosen, serve};
+use crate::entry_points::{LAMBDA, is_chosen, is_sample, serve};
 use registrar_conformance::entry::{AllWorkLong, ClosedService, EntryPoint, Service};
 use registrar_conformance::errors::Texts;
 use registrar_conformance::{Answers, Record, Result, Suite, documented, exit_code, print, refusals};
 use std::path::PathBuf;
 use std::process::ExitCode;
+
+/// The sample sends one in so many cases through `serve` and Lambda events.
+const SAMPLE_STEP: usize = 5;
 
 #[test]
 fn each_entry_point_responds_as_specified() -> ExitCode {
@@ -41,6 +46,9 @@ fn run() -> Result<()> {
             bad.push("dry runs".to_owned());
         }
     }
+
+    let is_sampled = is_sample() && suite.is_whole() && suite.record().is_none();
+    let suite = if is_sampled { suite.sampled(SAMPLE_STEP) } else { suite };
     let serve = serve();
     let servers: [&dyn EntryPoint; 3] = [&serve, &AllWorkLong(&serve), &ClosedService];
     let others = LAMBDA.iter().map(|lambda| lambda as &dyn EntryPoint).chain(servers);

@@ -19,6 +19,11 @@ pub(crate) fn is_chosen(entry: &dyn EntryPoint) -> bool {
     }
 }
 
+/// Whether this run takes only a sample, because it is not long and chooses no entry points.
+pub(crate) fn is_sample() -> bool {
+    !is_long_run() && std::env::var_os("REGISTRAR_ENTRY").is_none()
+}
+
 /// The program that cargo has built for this test, or the one that the environment names.
 pub(crate) fn serve() -> Serve {
     let binary = std::env::var_os("REGISTRAR_BIN").unwrap_or_else(|| env!("CARGO_BIN_EXE_registrar").into());

@@ -4,12 +4,11 @@
 //! `REGISTRAR_ENTRY` chooses entry points by their keys, `REGISTRAR_SEQUENCES` sequences by the beginnings of their seeds,
 //! both separated by commas. `REGISTRAR_BIN` names another build of the program.
 //!
-//! The sample has every sequence in the process, and the sequences that mix all requests over each other entry point.
+//! The sample has every sequence in the process, and a few of those that mix all requests over each other entry point.
 
-use crate::entry_points::{LAMBDA, is_chosen, serve};
+use crate::entry_points::{LAMBDA, is_chosen, is_sample, serve};
 use registrar_conformance::entry::{EntryPoint, Service};
 use registrar_conformance::{Result, Transcripts, exit_code, print};
-use registrar_harness::is_long_run;
 use std::process::ExitCode;
 
 #[test]
@@ -26,9 +25,9 @@ fn the_default_settings_differ_from_confluent_only_where_they_are_safer() -> Exi
 
 fn run() -> Result<()> {
     let chosen = std::env::var("REGISTRAR_SEQUENCES").ok();
-    let is_sample = !is_long_run() && chosen.is_none() && std::env::var_os("REGISTRAR_ENTRY").is_none();
+    let is_sample = is_sample() && chosen.is_none();
     let all = Transcripts::load(chosen.as_deref())?;
-    let mixed = Transcripts::load(Some("all-"))?;
+    let mixed = Transcripts::load(Some("all-1"))?;
     let (serve, [rest_api, function_url, load_balancer]) = (serve(), LAMBDA);
     let entries: [&dyn EntryPoint; 5] = [&Service, &rest_api, &function_url, &load_balancer, &serve];
     let mut bad = Vec::new();

@@ -89,6 +89,16 @@ impl Suite {
         Ok(Self { left_out: all - cases.len(), cases, record: None })
     }
 
+    /// Keeps every `step`th case, and those with a restart, which the service in the process cannot run.
+    #[must_use]
+    pub fn sampled(mut self, step: usize) -> Self {
+        let all = self.cases.len();
+        let numbered = self.cases.into_iter().enumerate();
+        self.cases = numbered.filter(|(at, case)| at % step == 0 || has_restart(case)).map(|(_, case)| case).collect();
+        self.left_out += all - self.cases.len();
+        self
+    }
+
     /// Records every exchange of the suite's runs in `record`.
     #[must_use]
     pub fn recorded(self, record: Option<Record>) -> Self {
@@ -178,9 +188,12 @@ fn verdict(case: &Case, entry: &dyn EntryPoint, judge: impl Fn(&Case) -> Result<
     }
 }
 
+fn has_restart(case: &Case) -> bool {
+    case.steps.iter().any(|step| step.restart.is_some())
+}
+
 fn why_not(case: &Case, entry: &dyn EntryPoint) -> Option<String> {
-    let restarts = case.steps.iter().any(|step| step.restart.is_some());
-    if restarts && !entry.can_restart() {
+    if has_restart(case) && !entry.can_restart() {
         return Some("nothing to restart".to_owned());
     }
     case.except.get(entry.key()).cloned()

@@ -124,7 +124,14 @@ def test_an_entry_lasts_and_approves_only_what_was_shown(online, serve, tmp_path
 RECORDED = json.loads((ROOT / "tests/released/entries.json").read_text())
 
 
-@pytest.mark.parametrize(("name", "release"), [(name, release) for name, change in RECORDED.items() for release in change["entries"]])
+def recorded_entries():
+    """Returns each change with the first release that has printed each of its entries, since equal entries work alike."""
+    for name, change in RECORDED.items():
+        first = {json.dumps(printed): release for release, printed in reversed(change["entries"].items())}
+        yield from ((name, release) for release in first.values())
+
+
+@pytest.mark.parametrize(("name", "release"), list(recorded_entries()))
 def test_the_entries_of_a_release_keep_working_and_say_what_they_let_through(online, tmp_path, name, release):
     change = RECORDED[name]
     project = Project(online, tmp_path, change["old"], change["settings"])

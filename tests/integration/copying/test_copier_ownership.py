@@ -141,7 +141,7 @@ class Journey:
         self.check()
 
 
-@pytest.mark.parametrize("seed", [0, 1, 2, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(3, 30))])
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 30))])
 @pytest.mark.parametrize(("copier", "feed"), [("watch", True), ("watch", False), ("exporter", True)])
 def test_a_journey_loses_nothing_that_was_found_or_taken_over(pair, copier, feed, seed):
     both = pair(feed, ["stays", "a", ":.eu:d"])

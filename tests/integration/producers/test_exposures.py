@@ -147,7 +147,7 @@ def draw_write(dice, hotel, notes):
     }[way]
 
 
-@pytest.mark.parametrize("seed", [1, 2, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(3, 31))])
+@pytest.mark.parametrize("seed", [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 31))])
 @pytest.mark.parametrize("language", FILES)
 def test_no_way_to_write_ends_an_encryption_without_approval(online, tmp_path, language, seed):
     dice, story, refusals = random.Random(f"{language} {seed}"), [], 0

@@ -15,7 +15,7 @@ const OWNER_READ: (usize, f64) = (1, 1.0);
 const OWNER_READ_IN_CHUNKS: (usize, f64) = (3, 200.0);
 /// One copy of the key and one of the epoch.
 const ACCESS_UNITS: f64 = 2.0;
-/// The sample has one of this many operations. The suite `bench` measures all.
+/// The sample has one of this many operations. A long run measures all.
 const SAMPLE: usize = 12;
 const PUBLIC: [&str; 3] = ["/live", "/health", "/ready"];
 
