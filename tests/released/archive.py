@@ -24,6 +24,7 @@ LONGEST_TEXT = 2_000
 # These releases are named by their commits, and later ones by their versions.
 BEFORE_0_3 = ("7d27e7c", "f71c3dc", "5cf9062")
 BEFORE_0_6 = (*BEFORE_0_3, "0.3.0", "0.4.0", "65607f7b", "0.5.0")
+BEFORE_0_14 = {*BEFORE_0_6, *(f"0.{minor}.0" for minor in range(6, 14))}
 
 
 def unpack(release: str, to: Path) -> Path:

@@ -124,6 +124,10 @@ SINCE_THE_SECOND_RELEASE: list[Call] = [
 EDITION = 'edition = "2023"; package shop; message Edited { repeated int32 sizes = 1 [features.repeated_field_encoding = EXPANDED]; }'
 SINCE_0_3 = [register("edition", {"schemaType": "PROTOBUF", "schema": EDITION})]
 SINCE_0_6: list[Call] = [("POST", "/config/validation/rules", {"preset": "evolution-lint", "subjects": ["payments-*"]})]
+SINCE_0_14: list[Call] = [
+    ("PUT", "/config/name.json", {"owner": "Größe & Töchter", "allowMisreadValues": True, "notInherited": ["normalize"]}),
+    ("POST", "/subjects/aging/versions/4/deprecate", {"note": "Use orders-value."}),
+]
 
 ACCESS: list[Call] = [
     ("POST", "/x/keys", {"principal": "ci", "roles": ["developer=orders-*"], "groups": ["shop"], "attributes": {"team": "shop"}}),
@@ -145,6 +149,7 @@ LISTS_OF_THE_SECOND_RELEASE = [
     KEKS + "?deleted=true", KEKS + "/own", KEKS + "/retired?deleted=true", KEKS + "/own/deks/orders-value/versions?deleted=true",
     KEKS + "/own/deks/orders-value/versions/1", KEKS + "/shared/deks/users-value",
 ]
+LISTS_SINCE_0_14 = ["/config/name.json", "/config/name.json?defaultToGlobal=true"]
 LISTS_OF_ACCESS = ["/x/keys", "/x/policy", "/x/audit?limit=1000", "/x/explain?action=deleteSubject&resource=orders-value&principal=key:ci"]
 LISTS_OF_DELIVERIES = ["/x/changes?limit=1000", "/x/webhooks/failing/dead-letters", "/exporters", "/exporters/copy",
                        "/exporters/copy/config", "/exporters/copy/status"]

@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 
 from released import contents, deliveries
-from released.archive import BEFORE_0_3, BEFORE_0_6, FOLDER, Recorder, dump_table, shortened
+from released.archive import BEFORE_0_3, BEFORE_0_6, BEFORE_0_14, FOLDER, Recorder, dump_table, shortened
 from released.contents import Call
 from serve.paths import ROOT
 from serve.process import Serve, clean_env
@@ -33,6 +33,8 @@ class Release:
         self.destination, self.is_0_3_or_later = destination, name not in BEFORE_0_3
         self.writes += contents.SINCE_0_3 if self.is_0_3_or_later else []
         self.writes += [] if name in BEFORE_0_6 else contents.SINCE_0_6
+        self.writes += [] if name in BEFORE_0_14 else contents.SINCE_0_14
+        self.lists += [] if name in BEFORE_0_14 else contents.LISTS_SINCE_0_14
 
     def serve(self, *place: str, delivers: bool = False) -> Serve:
         flags = ("--listen", "127.0.0.1:0", "--key-file", str(self.key_file), *place)

@@ -63,7 +63,7 @@ def unpacked(release, name, tmp_path):
 
 
 def test_each_release_has_its_archive():
-    assert {*archive.BEFORE_0_6, "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"} <= set(RELEASES)
+    assert {*archive.BEFORE_0_14, "0.14.0"} <= set(RELEASES)
 
 
 @pytest.mark.parametrize("release", RELEASES)
@@ -102,8 +102,9 @@ def test_usage(release, open_data, tmp_path):
     registry = Recorder(open_data("--data", folder / "folder", REGISTRAR_USAGE="true").url, record["key"])
     (version,) = registry.must(("GET", "/x/usage?subject=address", None))["versions"]
     day = 24 * 60 * 60 * 1000
-    # Those releases recorded no subject, and another subject has the same schema.
-    assert {"principal": "key:ann", "kind": "write", "lastDay": version["ts"] // day * day, "shared": True} in version["users"]
+    # The older releases recorded no subject, and another subject has the same schema.
+    shared = {"shared": True} if release in archive.BEFORE_0_14 else {}
+    assert {"principal": "key:ann", "kind": "write", "lastDay": version["ts"] // day * day} | shared in version["users"]
 
 
 @pytest.mark.parametrize("release", SINCE_0_3)
