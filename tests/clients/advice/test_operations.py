@@ -3,7 +3,7 @@ import re
 
 import pytest
 
-from clients.advice.applications import TOPIC, PythonAvro
+from clients.advice.applications import TOPIC, ClientError, PythonAvro
 from clients.advice.rollout import CHANGES, ENCRYPT, FIELDS, LATEST, LOOK_UP, SAFE, SUBJECT, Project, avro, rule, tagged
 from serve.http_client import Http
 from serve.receiver import eventually
@@ -69,7 +69,7 @@ def test_the_copy_for_a_renamed_topic_decrypts_old_records_without_the_old_subje
     assert (restart(project, application, LATEST, is_secret=True), project.fate(first, application)) == ("right", "right")
 
 
-def test_undelete_restores_encryption_unless_a_producer_has_registered_meanwhile(project):
+def test_undelete_restores_encryption_and_no_producer_can_end_it_meanwhile(project):
     application, _ = begin_encrypted(project)
     project.run("delete", SUBJECT)
     assert restart(project, application, LATEST) == "not found"
@@ -77,11 +77,9 @@ def test_undelete_restores_encryption_unless_a_producer_has_registered_meanwhile
     assert restart(project, application, LATEST, is_secret=True) == "right"
 
     project.run("delete", SUBJECT)
-    application.write(project.url, {})
-    assert "plain text" in project.run("undelete", SUBJECT)
-    assert restart(project, application, LATEST, is_secret=True) == "plain text"
-
-    project.run("delete", SUBJECT, "--version", "2")
+    with pytest.raises(ClientError, match="ENCRYPTION_ENDS"):
+        application.write(project.url, {})
+    project.run("undelete", SUBJECT)
     assert restart(project, application, LATEST, is_secret=True) == "right"
 
 
@@ -129,25 +127,32 @@ def test_deleting_a_referrer_stops_its_producers_and_then_its_consumers(project)
 def test_a_topic_can_move_into_a_context_only_with_its_ids(project, is_copied, fate):
     application, first = begin(project, avro(FIELDS) | rule())
     project.push(avro(CHANGES["reorder"]))
+    write(project.folder, at_top('context = "billing"'))
+    refusal = project.run("push", status=3)
+    assert "TOPIC_MOVED" in refusal
+
     if is_copied:
+        write(project.folder, rule())
         project.run("import", "--from", project.url, "--only", "payments-*", "--map-context", ".=.billing")
-    note = project.push(at_top('context = "billing"'))
+        project.push(at_top('context = "billing"'))
+    else:
+        project.run("push", "--accept", re.search(r"--accept (\w+)", refusal)[1])
     project.url += "/contexts/.billing"
 
     assert project.fate(first, application) == fate
-    assert ("misread" in note) != is_copied
 
 
 def test_a_standby_decrypts_old_records_if_keys_are_copied_only_later(tmp_path, serve, registrar):
     standby = Project(tmp_path, serve().url, registrar)
     source = Project(tmp_path, serve(env={"REGISTRAR_EXPORTER_DESTINATIONS": standby.url}).url, registrar)
     application, first = begin_encrypted(source)
-    source.run("exporters", "create", "standby", "--to", standby.url, "--context-type", "NONE")
+    write(tmp_path, {"settings": "registrar.copy.deks=false"})
+    (tmp_path / "settings").chmod(0o600)
+    source.run("exporters", "create", "standby", "--to", standby.url, "--context-type", "NONE", "--config-file", "settings")
     eventually(lambda: SUBJECT in standby.run("subjects"))
     assert standby.fate(first, application) == "unreadable"
 
     write(tmp_path, {"settings": "registrar.copy.deks=true"})
-    (tmp_path / "settings").chmod(0o600)
     for words in (["pause"], ["update", "--config-file", "settings"], ["resume"]):
         source.run("exporters", *words, "standby")
     eventually(lambda: Http(standby.url).get(f"/dek-registry/v1/keks/main/deks/{SUBJECT}").status == 200)
