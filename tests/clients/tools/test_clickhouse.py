@@ -25,8 +25,8 @@ def settings(registry, role):
 
 
 def test_clickhouse_reads_a_producers_record_and_writes_its_own(registry, tmp_path):
-    registry.client("developer")("POST", "/subjects/sales-value/versions", {"schema": json.dumps(SALE)})
-    (tmp_path / "sale.bin").write_bytes(bytes.fromhex("00000000010e"))
+    sale = registry.client("developer")("POST", "/subjects/sales-value/versions", {"schema": json.dumps(SALE)})
+    (tmp_path / "sale.bin").write_bytes(b"\x00" + sale["id"].to_bytes(4) + b"\x0e")
     assert query(tmp_path, f"select n from file('sale.bin', AvroConfluent) {settings(registry, 'viewer')}") == "7"
     query(tmp_path, f"insert into function file('rows.bin', AvroConfluent) {settings(registry, 'developer')}, "
                     f"output_format_avro_confluent_subject='rows-value' select {COLUMNS}")
