@@ -34,7 +34,8 @@ def test_the_configurations_of_a_release_keep_their_rule(serve, tmp_path, releas
     options = {scope: registry.must(("GET", f"/config/{scope}?defaultToGlobal=true", None))
                for scope in ("no-versions", "other", ":.staging:other", ":.prod:orders", ":.new:other")}
     assert [one[LEVEL] for one in options.values()] == ["NONE", "FULL_TRANSITIVE", "FORWARD", "BACKWARD", "BACKWARD"]
-    assert [one.get("overrideMetadata") == OWNER for one in options.values()] == [had_setting] * 4 + [True]
+    inherits_each = had_setting or release not in archive.BEFORE_0_14
+    assert [one.get("overrideMetadata") == OWNER for one in options.values()] == [inherits_each] * 4 + [True]
 
 
 @pytest.mark.long
