@@ -7,7 +7,7 @@ from support.registry import Registry
 from support.schema_trees import said
 
 START_OF_2026 = 1_767_225_600
-RELEASE = 32_227_200
+RELEASE = 32_313_600
 SHARED = ("--access", "anonymous")
 
 

@@ -15,7 +15,7 @@ from support.copying import schema
 from support.registry import Registry, until
 from support.tables import Tables
 
-FROM_THE_CLOCK = range(32_227_200, 900_000_001)
+FROM_THE_CLOCK = range(32_313_600, 900_000_001)
 
 
 def end(server):

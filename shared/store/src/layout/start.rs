@@ -8,8 +8,8 @@ use crate::{Key, Store, StoreError};
 
 /// The start of 2026 in UTC, in seconds since 1970.
 const EPOCH: u64 = 1_767_225_600;
-/// The seconds from `EPOCH` to the date of this release, 2027-01-09. A clock that shows less is wrong.
-const LOWEST: u64 = 32_227_200;
+/// The seconds from `EPOCH` to the date of this release, 2027-01-10. A clock that shows less is wrong.
+const LOWEST: u64 = 32_313_600;
 /// The highest first id. It leaves room below 1,000,000,000, where the ranges of standbys begin.
 const HIGHEST: u64 = 900_000_000;
 
