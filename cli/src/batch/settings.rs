@@ -25,7 +25,7 @@ pub(crate) async fn plan_config<'a>(
     subjects: &[Details],
     change: Option<&Options>,
 ) -> Result<Plan<'a>, Failure> {
-    let is_alias = |(name, value): (&String, &Value)| name.starts_with("alias") && value != "";
+    let is_alias = |(name, value): (&String, &Value)| name.starts_with("alias") && !value.is_null() && value != "";
     if change.into_iter().flatten().any(is_alias) {
         return Err(Exit::Usage.because("an alias is set for one subject at a time, so name the subject"));
     }

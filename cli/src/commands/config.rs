@@ -89,8 +89,7 @@ fn member(text: &str) -> Result<(String, Value), String> {
     // A response has another name for the level than a request.
     let name = if matches!(name, "compatibilityLevel" | "level") { "compatibility" } else { name };
 
-    // An option whose value is a free text is removed with an empty one.
-    if value == "null" && !matches!(name, "alias" | "aliasForDeks" | "compatibilityGroup") {
+    if value == "null" {
         return Ok((name.to_owned(), Value::Null));
     }
 

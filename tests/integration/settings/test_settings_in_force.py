@@ -1,4 +1,5 @@
 """What `mode`, `config`, `rules list` and the web UI show predicts what a registration gets."""
+import itertools
 import json
 import random
 import re
@@ -6,6 +7,7 @@ import re
 import pytest
 
 from serve.http_client import Http
+from support.approving import insisting
 from support.registry import Registry
 from support.schema_trees import record, said, write
 
@@ -81,6 +83,20 @@ def test_a_freeze_names_what_it_misses(online):
     for scope, missed in ((GLOBAL, ":.:, :.open:, :.team:a"), (":.team:", ":.team:a")):
         assert re.search("stay writable .*removes: (.*)", said(online("mode", scope, "--set", "READONLY"), 1))[1] == missed
         assert Http(online.url).get(f"/mode/{scope}").json == {"mode": "READONLY"}
+
+
+# A selection leaves out the subjects that are aliases.
+@pytest.mark.parametrize(("option", "selection"), [
+    ("alias", ["orders"]),
+    *itertools.product(["aliasForDeks", "compatibilityGroup", "owner"], [["orders"], ["--subject", "orders"]])])
+def test_null_removes_an_option_whose_value_is_a_text(online, option, selection):
+    registry = Registry(online.url)
+    for subject in ("orders", "other"):
+        registry.register(subject, "long")
+    registry.do("PUT", "/config/orders", {"compatibility": "FULL", option: "other"})
+
+    insisting(online, "config", *selection, "--set", f"{option}=null")
+    assert registry.get("/config/orders") == {"compatibilityLevel": "FULL"}
 
 
 def test_freezing_an_alias_is_refused_and_names_its_target(online):
