@@ -67,6 +67,22 @@ impl RuledVersion {
         Self::read(registry, subject, "latest").await
     }
 
+    /// Reads the latest version that a subject has itself. Only the list of schemas shows that of an alias.
+    pub(crate) async fn behind_alias<R: RegistryAccess>(
+        registry: &R,
+        subject: &Subject,
+    ) -> Result<Option<Self>, R::Error> {
+        // A name sorts before all others that begin with it.
+        let call = calls::schemas().with("subjectPrefix", subject).flag("latestOnly", true).with("limit", 1);
+        let listed: Option<Vec<Self>> = visible(registry, call.read_as()).await?;
+        Ok(listed.into_iter().flatten().find(|version| version.is_of(subject)))
+    }
+
+    /// Returns whether this version belongs to `subject`, as far as the registry has said.
+    pub(crate) fn is_of(&self, subject: &Subject) -> bool {
+        self.text.subject.as_deref().is_none_or(|name| Subject::parse(name) == *subject)
+    }
+
     /// Reads a version with its rules. Returns `None` if it is missing, hidden from the caller, or disabled.
     pub(crate) async fn read<R: RegistryAccess>(
         registry: &R,

@@ -277,3 +277,28 @@ def test_an_alias_may_lead_to_a_rule_with_another_name_and_key(online, tag):
 
     for text in (insisting(online, "config", "by-command", "--set", "alias=target"), save_settings(online.url, "by-form", alias="target")):
         assert ("leads to target and does not encrypt A.email" in text) == (tag == "OTHER")
+
+
+@pytest.mark.parametrize("removal", [("--reset",), ("--set", "alias="), ("--set", "alias=null")])
+@pytest.mark.parametrize("is_own_encrypted", [True, False])
+@pytest.mark.parametrize("context", ["", ":.team:"])
+def test_the_removal_of_an_alias_is_judged_by_the_versions_that_it_hid(online, removal, is_own_encrypted, context):
+    registry, schema, name = Registry(online.url), record("A", email=("string", TAGGED)), f"{context}old"
+    registry.register(name, schema, **({"ruleSet": RULES} if is_own_encrypted else {}))
+    registry.register(f"{context}old-target", schema, ruleSet=RULES)
+    said(online("config", name, "--set", "alias=old-target"))
+
+    printed = said(online("config", name, *removal), 0 if is_own_encrypted else 3)
+    assert ("is then no alias and does not encrypt A.email" in printed) != is_own_encrypted
+    assert registry.get(f"/subjects/{name}/versions/latest")["subject"] == (name if is_own_encrypted else f"{context}old-target")
+
+
+def test_an_alias_without_versions_is_removed_as_the_refusal_advises(online):
+    registry, schema = Registry(online.url), record("A", email=("string", TAGGED))
+    registry.register("old-target", schema, ruleSet=RULES)
+    said(online("config", "old", "--set", "alias=old-target"))
+    assert "as its defaultRuleSet in the same change" in said(online("config", "old", "--reset"), 3)
+
+    said(online("config", "old", "--set", "alias=null", "--set", f"defaultRuleSet={json.dumps(RULES)}"))
+    registry.register("old", schema)
+    assert registry.get("/subjects/old/versions/latest")["ruleSet"] == registry.get("/subjects/old-target/versions/latest")["ruleSet"]

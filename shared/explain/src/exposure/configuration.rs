@@ -113,12 +113,21 @@ async fn by_alias<R: RegistryAccess>(
         return Ok(Vec::new());
     }
 
-    let old = Served::read(registry, subject, &old_target, before).await?;
+    let old_latest = RuledVersion::latest(registry, &old_target).await?;
+    let old = Served::read(registry, subject, &old_target, before, old_latest).await?;
     if !old.rules.has_encryption() {
         return Ok(Vec::new());
     }
-    let new = Served::read(registry, subject, &new_target, after).await?;
-    let lead = format!("{subject} then leads to {new_target}");
+
+    let (new_latest, lead, remedy) = if new_target == *subject {
+        // While the alias stands, every registration goes to its target.
+        let remedy = "give it that rule as its defaultRuleSet in the same change";
+        (RuledVersion::behind_alias(registry, subject).await?, format!("{subject} is then no alias"), remedy)
+    } else {
+        let remedy = "first register a version with the rule and its tags there";
+        (RuledVersion::latest(registry, &new_target).await?, format!("{subject} then leads to {new_target}"), remedy)
+    };
+    let new = Served::read(registry, subject, &new_target, after, new_latest).await?;
     if let (Some(old), Some(new)) = (&old.latest, &new.latest) {
         return Ok(LatestChange::between(registry, (&old_target, old), (&new_target, new), &lead).await?.exposures);
     }
@@ -127,10 +136,7 @@ async fn by_alias<R: RegistryAccess>(
         return Ok(Vec::new());
     }
     let describe = |lost: String| {
-        let message = format!(
-            "{lead}, which lacks {lost}, so its producers can write plain text; first register a version with the rule and \
-             its tags there."
-        );
+        let message = format!("{lead} and lacks {lost}, so its producers can write plain text; {remedy}.");
         Hazard::of_name(HazardKind::RuleEnds, format!("{lost} in {subject}"), message)
     };
     Ok(losses_in(&EncryptionChange::between(&old.rules, &new.rules)).map(describe).collect())
@@ -162,18 +168,17 @@ struct Served {
 }
 
 impl Served {
-    /// Reads what the producers of `subject`, which has `config`, get from `target`.
+    /// Reads what the producers of `subject`, which has `config`, get from `target`. `latest` is what the API has shown as
+    /// that one's latest version.
     async fn read<R: RegistryAccess>(
         registry: &R,
         subject: &Subject,
         target: &Subject,
         config: &ScopeConfig,
+        latest: Option<RuledVersion>,
     ) -> Result<Self, R::Error> {
         // While a subject is an alias, the API may answer for it with its target's version.
-        let latest = RuledVersion::latest(registry, target).await?;
-        let is_own =
-            |found: &RuledVersion| found.text.subject.as_deref().is_none_or(|name| Subject::parse(name) == *target);
-        if let Some(latest) = latest.filter(is_own) {
+        if let Some(latest) = latest.filter(|found| found.is_of(target)) {
             return Ok(Self { rules: latest.rules.clone(), latest: Some(latest) });
         }
 
