@@ -175,6 +175,20 @@ def test_a_moved_default_is_refused_until_the_project_decides(online, tmp_path, 
     assert f"enum Size {{\n  {first}" in Registry(online.url).get("/subjects/a.proto/versions/1")["schema"]
 
 
+@pytest.mark.parametrize(("setting", "text", "status"), [
+    ("", SIZED, 3), ("normalize = false", SIZED, 0), ("normalize = true", SIZED, 0), ("", SIZE, 0),
+    ("normalize = false", r'syntax = "proto2"; message A { optional string a = 1 [default = "\303\251"]; }', 3)])
+def test_a_check_predicts_the_verdict_on_a_default(online, tmp_path, setting, text, status):
+    write(tmp_path, {"a.proto": text, TOML: f'{setting}\n[[subjects]]\nfiles = "a.proto"\ntopic = "a"\n'})
+    assert ("DEFAULT_NOT_STORED" in said(online("check", "a.proto", "--subject", "a-value"), status)) == (status == 3)
+    said(online("push"), status)
+
+    said(online("register", "a-value", "a.proto"))
+    said(online("check", "a.proto", "--subject", "a-value"))
+    # With --level, no dry run says that the subject has the file.
+    assert "DEFAULT_NOT_STORED" not in online("check", "a.proto", "--subject", "a-value", "--level", "FULL").stdout
+
+
 def test_a_moved_default_is_refused_for_a_field_of_an_importer(online, tmp_path):
     write(tmp_path, {"size.proto": SIZE, "b.proto": 'syntax = "proto2"; import "size.proto"; message B { optional shop.Size size = 1; }'})
     assert "changes the default of B.size" in said(online("push"), 3)

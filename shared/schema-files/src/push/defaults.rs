@@ -4,9 +4,12 @@
 //! it.
 
 use super::{Push, Step};
+use crate::files::text::LinkedSchema;
 use crate::project::config::PROJECT_FILE;
+use crate::project::config::settings::Settings;
 use crate::project::graph::SchemaNode;
 use crate::review::Finding;
+use registrar_client::Reporter;
 use registrar_formats::Schema;
 use registrar_formats::advice::{enums_with_moved_default, fields_with_moved_default, rounded_defaults};
 use registrar_model::SchemaType;
@@ -20,37 +23,59 @@ enum ChangedDefault {
     Tolerated(String),
 }
 
+/// A file that is about to become a new version, with all that decides which defaults a registry stores for it.
+pub(super) struct NewFile<'a> {
+    pub(super) schema: &'a LinkedSchema,
+    /// The text that the registry stores, if the file is normalized.
+    pub(super) normalized: Option<&'a str>,
+    pub(super) settings: &'a Settings,
+    /// The files that are pushed with it, which may use its enums.
+    pub(super) others: &'a [SchemaNode],
+}
+
 impl Push<'_> {
-    /// Returns the refusal of a step whose new version would give a field another default than its file does. It warns
-    /// of the changed defaults that refuse nothing.
+    /// Returns the refusal of a step whose new version would give a field another default than its file does.
     pub(super) fn check_defaults(&self, step: &Step) -> Option<Finding> {
-        let node = &self.graph.nodes[step.node];
-        let is_proto3 = || node.normalized_text().is_some_and(|text| text.starts_with("syntax = \"proto3\""));
-        if node.schema.own.schema_type != SchemaType::Protobuf || is_proto3() {
+        let others = &self.graph.nodes;
+        let node = &others[step.node];
+        if node.schema.own.schema_type != SchemaType::Protobuf {
+            return None;
+        }
+        let file =
+            NewFile { schema: &node.schema, normalized: node.normalized_text(), settings: &node.settings, others };
+        file.check_defaults(&step.file, self.options.reporter)
+    }
+}
+
+impl NewFile<'_> {
+    /// Returns the refusal of this Protobuf file if a field would get another default. It warns of the changed defaults
+    /// that refuse nothing, under the file's `name`.
+    pub(super) fn check_defaults(&self, name: &str, reporter: &dyn Reporter) -> Option<Finding> {
+        if self.normalized.is_some_and(|text| text.starts_with("syntax = \"proto3\"")) {
             return None;
         }
 
         let mut refusals = Vec::new();
-        for change in self.changed_by_normalizing(node).into_iter().chain(changed_by_escapes(&node.schema.own.text)) {
+        for change in self.changed_by_normalizing().into_iter().chain(changed_by_escapes(&self.schema.own.text)) {
             match change {
                 ChangedDefault::Avoidable(message) => refusals.push(message),
-                ChangedDefault::Tolerated(message) => self.options.reporter.warn(&format!("{}: {message}", step.file)),
+                ChangedDefault::Tolerated(message) => reporter.warn(&format!("{name}: {message}")),
             }
         }
         (!refusals.is_empty()).then(|| Finding::new("DEFAULT_NOT_STORED", refusals.join("; ")))
     }
 
-    fn changed_by_normalizing(&self, node: &SchemaNode) -> Vec<ChangedDefault> {
-        let (Some(_), Ok(schema)) = (node.normalized_text(), node.schema.parsed()) else { return Vec::new() };
+    fn changed_by_normalizing(&self) -> Vec<ChangedDefault> {
+        let (Some(_), Ok(schema)) = (self.normalized, self.schema.parsed()) else { return Vec::new() };
         let remedy = format!("set `normalize = false` for this file in {PROJECT_FILE}");
-        let is_asked_for = node.settings.normalize.is_some();
+        let is_asked_for = self.settings.normalize.is_some();
         let change = if is_asked_for { ChangedDefault::Tolerated } else { ChangedDefault::Avoidable };
 
         let mut changes = Vec::new();
         let enums = enums_with_moved_default(&schema);
         if !enums.is_empty() {
             let cause = format!("normalizing sorts the enum {}", name_some(&enums));
-            let fields = self.fields_with_moved_default(node, &schema);
+            let fields = self.fields_with_moved_default(&schema);
             changes.push(if fields.is_empty() {
                 ChangedDefault::Tolerated(format!("{cause}, so a field of that type in another file needs a `default`"))
             } else {
@@ -66,13 +91,13 @@ impl Push<'_> {
         changes
     }
 
-    /// Returns the fields, in the file of `node` and in the pushed files that import it, that default to the first
-    /// constant of an enum which normalizing sorts. `schema` is that of `node`.
-    fn fields_with_moved_default(&self, node: &SchemaNode, schema: &Schema) -> Vec<String> {
+    /// Returns the fields, in this file and in the pushed files that import it, that default to the first constant of an
+    /// enum which normalizing sorts. `schema` is that of this file.
+    fn fields_with_moved_default(&self, schema: &Schema) -> Vec<String> {
         let is_importer = |other: &&SchemaNode| {
-            other.schema.imports.iter().any(|import| import.schema.path() == node.schema.own.path())
+            other.schema.imports.iter().any(|import| import.schema.path() == self.schema.own.path())
         };
-        let users = self.graph.nodes.iter().filter(is_importer).filter_map(|other| other.schema.parsed().ok());
+        let users = self.others.iter().filter(is_importer).filter_map(|other| other.schema.parsed().ok());
         let mut fields = fields_with_moved_default(schema, schema);
         fields.extend(users.flat_map(|user| fields_with_moved_default(schema, &user)));
         fields

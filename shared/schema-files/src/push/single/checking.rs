@@ -3,13 +3,15 @@
 use super::Submission;
 use crate::files::text::LinkedSchema;
 use crate::push::Step;
+use crate::push::defaults::NewFile;
 use crate::push::levels::refusal_of_alias_settings;
 use crate::push::status::{FileStatus, FoundVersion};
 use crate::review::{
-    Effect, Opinion, Outcome, Review, SchemaReport, SchemaResult, StoredSubject, SubjectCheck, try_dry_run,
+    Effect, Finding, Opinion, Outcome, Review, SchemaReport, SchemaResult, StoredSubject, SubjectCheck, try_dry_run,
 };
 use registrar_api::Validation;
 use registrar_client::Failure;
+use registrar_model::SchemaType;
 
 /// Returns the existing version that a dry run has found for the schema, or `None` if the dry run names none.
 fn existing_version_in(dry_run: &Validation) -> Option<FoundVersion> {
@@ -63,6 +65,9 @@ impl Submission<'_> {
         if let Some(existing) = existing {
             dry_run = None;
             check.effect = self.effect_of_existing(&schema, &state, existing).await?;
+        } else if let Some(finding) = self.refusal_of_defaults(&schema).await? {
+            let report = SchemaReport::failed(&schema.own.label, SchemaResult::Refused, finding);
+            return Ok(Outcome::of_refusal(review, report).report);
         } else {
             check.neighbourhood.problems = self.unseen_fields(&state).await?;
         }
@@ -72,6 +77,25 @@ impl Submission<'_> {
         let outcome = Box::pin(check.decide(&schema, Opinion::of(dry_run.as_ref(), body))).await?;
         outcome.report_standing_exposures(review.reporter);
         Ok(outcome.report)
+    }
+
+    /// Returns the refusal that a push has for a project's Protobuf file whose defaults the registry would change.
+    async fn refusal_of_defaults(&self, schema: &LinkedSchema) -> Result<Option<Finding>, Failure> {
+        let settings = &self.settings;
+        if schema.own.schema_type != SchemaType::Protobuf || settings.name.is_none() {
+            return Ok(None);
+        }
+
+        let parsed = schema.parsed().ok().filter(|_| settings.normalize != Some(false));
+        let normalized = parsed.and_then(|parsed| Some(parsed.normalized().ok()?.text().to_owned()));
+        let file = NewFile { schema, normalized: normalized.as_deref(), settings, others: &[] };
+        let Some(finding) = file.check_defaults(&schema.own.label, self.imports.options.reporter) else {
+            return Ok(None);
+        };
+
+        // Without a dry run, it is still unknown whether the subject has the file.
+        let is_registered = self.lookup(schema, settings).find().await?.is_some();
+        Ok((!is_registered).then_some(finding))
     }
 
     /// Returns what a push does with a file that equals the version `existing`. In a project, it is a revert unless
