@@ -23,7 +23,6 @@ pub struct SchemaReference<'a> {
     pub subject: Text<'a>,
     /// The version of the referenced schema in its subject; -1 in a request means the latest.
     #[serde(default = "latest", deserialize_with = "or_latest")]
-    #[cfg_attr(feature = "schemars", schemars(range(min = -1)))]
     pub version: i32,
 }
 
