@@ -145,3 +145,16 @@ def test_a_copy_between_registrars_goes_on_inheriting(serve, registrar, seed):
     for registry in (source, target):
         registry.do("PUT", "/config", {"compatibility": "FORWARD", "defaultMetadata": {"properties": {"owner": "later"}}})
     assert in_force(target) == in_force(source)
+
+
+@pytest.mark.parametrize("own", [{LEVEL: "FULL"}, {"normalize": True}])
+def test_a_top_level_that_only_repeats_global_options_is_copied(serve, registrar, own):
+    source = Registry(serve().url)
+    configure(source, {GLOBAL: {LEVEL: "FULL", "normalize": True}, TOP: own})
+    assert registrar("export", "--url", source.url, "--bundle", "all.jsonl").returncode == 0
+
+    for origin in (["--from", source.url], ["--from-bundle", "all.jsonl"]):
+        target = Registry(serve().url)
+        done = registrar("import", *origin, "--url", target.url)
+        assert done.returncode == 0, done
+        assert target.get("/config?stored=true") == own

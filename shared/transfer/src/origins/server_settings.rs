@@ -54,7 +54,7 @@ async fn setting(
 }
 
 /// Adds the configuration and mode of the top level and of `:.__GLOBAL:` to the inventory. Both show a default if
-/// nothing is set, so a value counts as set only if it changes what is in force.
+/// nothing is set, so a value counts as set only if it changes what is in force, or if a registrar has it stored.
 pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> Result<(), Failure> {
     let top = Subject::parse("");
     let global = scope_of(&ContextName::global());
@@ -71,7 +71,10 @@ pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts:
 
         // Where each option is inherited by itself, what holds is a blend of both.
         let counts = |own: &Value| in_force.as_ref().is_some_and(|in_force| in_force == own || *in_force != inherited);
-        if let Some(own) = own.filter(|own| counts(own) && (*own != default || inherited != default)) {
+        let tells_stored = kind == SettingKind::Config && inventory.catalog.is_some();
+        if let Some(own) = own.filter(|own| *own != default || inherited != default)
+            && (counts(&own) || (tells_stored && has_stored_config(api, &top).await?))
+        {
             inventory.set(kind, top.clone(), own)?;
         }
         if inherited != default {
@@ -85,12 +88,16 @@ pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts:
         return Ok(());
     }
     for scope in [top, global] {
-        let stored = calls::setting(Setting::Config, &scope).flag("stored", true);
-        if inventory.setting(SettingKind::Config, &scope).is_some() && api.find(stored).await?.is_none() {
+        if inventory.setting(SettingKind::Config, &scope).is_some() && !has_stored_config(api, &scope).await? {
             inventory.with_server_level.insert(scope);
         }
     }
     Ok(())
+}
+
+/// Asks a registrar whether a configuration is stored for `scope` itself.
+async fn has_stored_config(api: &Api, scope: &Subject) -> Result<bool, Failure> {
+    Ok(api.find(calls::setting(Setting::Config, scope).flag("stored", true)).await?.is_some())
 }
 
 /// Reads the configuration or mode of `:.__GLOBAL:`, which contexts inherit.
