@@ -171,6 +171,8 @@ ONCE = {"references", "pages", "messages", "content rules"}
 # These store enough to fill the caches, which come on top of the memory of requests. Each gets a server with small ones.
 FILLING = {"pages", "messages", "content rules", "search terms"}
 SMALL_CACHES = {"REGISTRAR_CACHE_BYTES": "8000000", "REGISTRAR_SCHEMA_CACHE_BYTES": "8000000", "REGISTRAR_RESPONSE_CACHE_BYTES": "4000000"}
+# The default is an eighth of the machine's memory, so this is the default of a machine that has only MEMORY.
+DEFAULT_CACHES = {"REGISTRAR_RESPONSE_CACHE_BYTES": str(MEMORY * 1_000_000 // 8)}
 
 
 def normal(where, polite, wanted):
@@ -232,7 +234,7 @@ def main():
     names = {name for name, _ in kinds(None, None, None, None)}
     if only - names:
         sys.exit(f"there is no kind {sorted(only - names)}; there are {sorted(names)}")
-    groups = [({}, (only or names) - FILLING), *((SMALL_CACHES, {name}) for name in sorted((only or names) & FILLING))]
+    groups = [(DEFAULT_CACHES, (only or names) - FILLING), *((SMALL_CACHES, {name}) for name in sorted((only or names) & FILLING))]
     tried, faults, peaks, worst = zip(*(on_a_server(settings, wanted, long) for settings, wanted in groups if wanted), strict=True)
     tried, peak = sum(tried), max(peaks)
     if not only:
