@@ -15,7 +15,7 @@ use registrar_api::VersionState;
 use registrar_client::calls;
 use registrar_client::{RegistryClient, Transport, UndeleteStopped, deleted_with_subject, undelete_versions};
 use registrar_explain::assess::find_returning_misreadings;
-use registrar_explain::exposure::{LatestChange, Returning};
+use registrar_explain::exposure::LatestChange;
 use registrar_explain::judge::{Objections, Problem};
 use registrar_model::Subject;
 use registrar_schema_files::review::explain_undelete;
@@ -58,7 +58,7 @@ impl Undelete {
                     client.call(summary_call).await.is_ok_and(|response| response.versions.contains(&version.get()));
                 let misreadings =
                     Box::pin(find_returning_misreadings(&client, subject.as_str(), &[version.get()])).await?;
-                let change = self.clear(&client, &subject, &[version.get()], Returning::Versions, misreadings).await?;
+                let change = self.clear(&client, &subject, &[version.get()], misreadings).await?;
 
                 let call =
                     calls::undelete(&subject, version).flag("force", self.force).read_as::<VersionState<'static>>();
@@ -98,7 +98,7 @@ impl Undelete {
             return Err(Exit::Usage.because(format!("{subject} is not deleted as a whole, so {NEEDS_NUMBER}")));
         }
 
-        let mut change = self.clear(client, subject, versions, Returning::WholeSubject, Vec::new()).await?;
+        let mut change = self.clear(client, subject, versions, Vec::new()).await?;
         if let Err(UndeleteStopped { version, left, error }) =
             undelete_versions(client, subject.as_str(), versions, self.force).await
         {
@@ -123,11 +123,9 @@ impl Undelete {
         client: &RegistryClient,
         subject: &SubjectName,
         versions: &[u32],
-        extent: Returning,
         misreadings: Vec<Problem>,
     ) -> Result<LatestChange, Failure> {
-        let change =
-            Box::pin(LatestChange::by_undelete(client, &Subject::parse(subject.as_str()), versions, extent)).await?;
+        let change = Box::pin(LatestChange::by_undelete(client, &Subject::parse(subject.as_str()), versions)).await?;
         let approvals = self.accept.approvals_with(self.force);
         clear_objections(&Objections::decide(&change.exposures, misreadings, &approvals), self.server.output)?;
         Ok(change)

@@ -82,4 +82,9 @@ pub struct SubjectSummary<'a> {
     /// versions of the subject's last delete.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deleted_with_subject: Option<bool>,
+    /// With the query parameter `deletedWithSubject`, in a subject without a latest version: the version that was the
+    /// latest most recently. A version that returns must encrypt all that this one does.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub last_latest_version: Option<u32>,
 }

@@ -1,5 +1,6 @@
 """No undelete, change of a configuration or pull ends an encryption unasked, and each printed way past the refusal works."""
 import json
+import random
 import re
 
 import pytest
@@ -95,6 +96,75 @@ def test_a_whole_subject_returns_as_it_was(online, registry, way, withdrawal):
         for number in reversed(registry.get(f"/subjects/{SUBJECT}?deleted=true&deletedWithSubject=true")["deletedVersions"]):
             registry.do("POST", f"{VERSIONS}/{number}/undelete")
     assert registry.get(f"{VERSIONS}/latest")["version"] == latest
+
+
+def withdraw(registry, step):
+    """A step such as `delete 2`, `disable 2` or `delete` withdraws a version or the whole subject, with an approval."""
+    verb, _, number = step.partition(" ")
+    path = f"{VERSIONS}/{number}" if number else f"/subjects/{SUBJECT}"
+    registry.do(*(("DELETE", f"{path}?allowPlain=true") if verb == "delete" else ("POST", f"{path}/disable?allowPlain=true")))
+
+
+@pytest.mark.parametrize("steps", [
+    "delete 3, delete", "disable 3, delete", "delete 1, delete 3, delete 2", "delete 1, delete 3, disable 2", "delete 1, disable 3, disable 2, delete"])
+@pytest.mark.parametrize("way", ["registration", "request", "command"])
+def test_a_plain_version_that_was_withdrawn_earlier_hides_no_encryption(online, registry, steps, way):
+    add_plain_version(registry)
+    for step in steps.split(", "):
+        withdraw(registry, step)
+
+    if way == "registration":
+        assert_needs_flag(registry, "POST", VERSIONS, {"schema": json.dumps(GUEST | {"doc": "4"}), "ruleSet": {"domainRules": [CEL]}})
+    elif way == "request":
+        assert_needs_flag(registry, "POST", f"{VERSIONS}/1/undelete")
+    else:
+        approve(online, "undelete", f"{SUBJECT}@1")
+    assert leaks(registry.url)
+
+
+@pytest.mark.parametrize("way", ["request", "command"])
+def test_a_whole_subject_is_compared_with_a_version_that_came_after_its_delete(online, registry, way):
+    for step in ("delete 2", "delete"):
+        withdraw(registry, step)
+    registry.register(SUBJECT, GUEST | {"doc": "3"}, ruleSet=RULES)
+    withdraw(registry, "delete 3")
+
+    if way == "request":
+        assert_needs_flag(registry, "POST", f"{VERSIONS}/1/undelete")
+    else:
+        approve(online, "undelete", SUBJECT)
+    assert registry.get(VERSIONS) == [1]
+
+
+def test_the_newest_version_of_its_delete_stands_in_for_a_last_latest_one_that_is_gone(registry):
+    add_plain_version(registry)
+    for step in ("delete 3", "delete"):
+        withdraw(registry, step)
+    registry.register(SUBJECT, GUEST | {"doc": "4"}, ruleSet=RULES)
+    withdraw(registry, "delete 4")
+    registry.do("DELETE", f"{VERSIONS}/4?permanent=true")
+    assert_needs_flag(registry, "POST", VERSIONS, {"schema": json.dumps(GUEST | {"doc": "5"})})
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_a_plain_version_is_refused_exactly_if_the_last_latest_one_has_encrypted(serve, seed):
+    dice, registry = random.Random(seed), Registry(serve().url)
+    encrypts = {number: dice.random() < 0.5 for number in range(1, 6)}
+
+    def body(number, has_rule):
+        return {"schema": json.dumps(GUEST | {"doc": str(number)}), "ruleSet": RULES if has_rule else {"domainRules": [CEL]}}
+
+    for number, has_rule in encrypts.items():
+        registry.do("POST", f"{VERSIONS}?allowPlain=true", body(number, has_rule))
+    story, last = [], None
+    while (answer := registry.ask("GET", f"{VERSIONS}/latest"))[0] == 200:
+        last, version = answer[1]["version"], f"{VERSIONS}/{dice.choice(list(encrypts))}"
+        story.append(dice.choice([*[("DELETE", version), ("POST", f"{version}/disable")] * 4, ("DELETE", f"/subjects/{SUBJECT}"),
+                                  ("POST", f"{version}/undelete"), ("POST", f"{version}/enable")]))
+        registry.ask(story[-1][0], f"{story[-1][1]}?allowPlain=true")
+
+    assert registry.get(f"/subjects/{SUBJECT}?deleted=true&deletedWithSubject=true")["lastLatestVersion"] == last, story
+    assert registry.ask("POST", VERSIONS, body(6, False))[0] == (409 if encrypts[last] else 200), (encrypts, story)
 
 
 @pytest.mark.parametrize("scope", ["", "/:.team:", "/:.__GLOBAL:", "/new-value"])

@@ -20,15 +20,6 @@ pub struct LatestChange {
     pub note: Option<String>,
 }
 
-/// What an undelete or an enabling brings back.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Returning {
-    /// All versions that the last delete of their subject has taken. That restores its history as it was.
-    WholeSubject,
-    /// Versions that the user has chosen.
-    Versions,
-}
-
 impl LatestChange {
     /// Returns `call` as it is sent once the exposures are approved. A registrar refuses them otherwise.
     pub fn permit<T>(&self, call: Call<T>) -> Call<T> {
@@ -71,7 +62,7 @@ impl LatestChange {
         if state.eq_ignore_ascii_case(VersionState::Disabled.name()) {
             Box::pin(Self::by_removal(registry, subject, Some(version))).await
         } else {
-            Box::pin(Self::by_return(registry, subject, version, Returning::Versions)).await
+            Box::pin(Self::by_return(registry, subject, version)).await
         }
     }
 
@@ -81,26 +72,20 @@ impl LatestChange {
         registry: &R,
         subject: &Subject,
         versions: &[u32],
-        extent: Returning,
     ) -> Result<Self, R::Error> {
         let mut numbers = versions.to_vec();
         numbers.sort_unstable();
         while let Some(newest) = numbers.pop() {
             let returning = RuledVersion::read_even_withdrawn(registry, subject, &newest.to_string()).await?;
             if !returning.is_some_and(|version| version.is_disabled) {
-                return Box::pin(Self::by_return(registry, subject, newest, extent)).await;
+                return Box::pin(Self::by_return(registry, subject, newest)).await;
             }
         }
         Ok(Self::default())
     }
 
     /// Predicts what happens if `version` of the subject is undeleted or enabled.
-    async fn by_return<R: RegistryAccess>(
-        registry: &R,
-        subject: &Subject,
-        version: u32,
-        extent: Returning,
-    ) -> Result<Self, R::Error> {
+    async fn by_return<R: RegistryAccess>(registry: &R, subject: &Subject, version: u32) -> Result<Self, R::Error> {
         let returning = RuledVersion::read_even_withdrawn(registry, subject, &version.to_string()).await?;
         let latest = RuledVersion::latest(registry, subject).await?;
         match (latest, returning) {
@@ -109,10 +94,7 @@ impl LatestChange {
             }
             (None, Some(returning)) => {
                 let note = encryption_note(&encrypted_names(registry, subject, &returning).await?);
-                let change = match extent {
-                    Returning::WholeSubject => Self::default(),
-                    Returning::Versions => Box::pin(Self::after_withdrawn(registry, subject, &returning)).await?,
-                };
+                let change = Box::pin(Self::after_withdrawn(registry, subject, &returning)).await?;
                 Ok(Self { note, ..change })
             }
             (None, None) => Self::without_latest(registry, subject).await,
@@ -120,19 +102,22 @@ impl LatestChange {
         }
     }
 
-    /// Compares a `returning` version with those that producers may have got last, in a subject that has no latest one.
+    /// Compares a `returning` version with the one that producers got last, in a subject that has no latest one.
     async fn after_withdrawn<R: RegistryAccess>(
         registry: &R,
         subject: &Subject,
         returning: &RuledVersion,
     ) -> Result<Self, R::Error> {
-        for former in last_served(registry, subject).await?.iter().filter(|former| former.number != returning.number) {
-            let change = Self::within(registry, subject, former, returning).await?;
-            if !change.exposures.is_empty() {
-                return Ok(change);
-            }
+        let summary = visible(registry, deleted_with_subject(&subject.to_string())).await?;
+        let Some(summary) = summary else { return Ok(Self::default()) };
+        let newest = summary.versions.iter().chain(&summary.deleted_versions).max().copied();
+        let number = summary.last_latest_version.or(newest);
+        let Some(number) = number.filter(|number| *number != returning.number) else { return Ok(Self::default()) };
+
+        match RuledVersion::read_even_withdrawn(registry, subject, &number.to_string()).await? {
+            Some(former) => Self::within(registry, subject, &former, returning).await,
+            None => Ok(Self::default()),
         }
-        Ok(Self::default())
     }
 
     /// Returns a warning if the latest version encrypts less than the older `version`, as after a producer has
@@ -213,28 +198,6 @@ impl LatestChange {
         }
         Ok(change)
     }
-}
-
-/// Reads the versions that may have been the last latest one of a subject that has none: its newest version, its newest
-/// disabled one, and the latest one at the delete of the whole subject. The API does not tell which was withdrawn last.
-async fn last_served<R: RegistryAccess>(registry: &R, subject: &Subject) -> Result<Vec<RuledVersion>, R::Error> {
-    let read = async |number: u32| RuledVersion::read_even_withdrawn(registry, subject, &number.to_string()).await;
-    let all = visible(registry, calls::versions(subject).flag("deleted", true)).await?.unwrap_or_default();
-    let summary = visible(registry, deleted_with_subject(&subject.to_string())).await?;
-    let (disabled, mut deleted) = summary.map(|one| (one.disabled_versions, one.deleted_versions)).unwrap_or_default();
-
-    let mut found = Vec::new();
-    for number in [all, disabled].into_iter().filter_map(|numbers| numbers.into_iter().max()) {
-        found.extend(read(number).await?);
-    }
-    deleted.sort_unstable();
-    while let Some(number) = deleted.pop() {
-        if let Some(version) = read(number).await?.filter(|version| !version.is_disabled) {
-            found.push(version);
-            break;
-        }
-    }
-    Ok(found)
 }
 
 fn plain_text_warning(lead: &str, fields: &str) -> String {

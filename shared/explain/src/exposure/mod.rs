@@ -19,7 +19,7 @@ mod surroundings;
 pub use configuration::{by_configuration, by_narrower_rules};
 pub use keks::{KEK_NAME, find_other_keks, find_unnamed_keks, may_create_kek, writes_plain_on_failure};
 pub(crate) use latest::encrypted_in;
-pub use latest::{LatestChange, Returning, encryption_reminder};
+pub use latest::{LatestChange, encryption_reminder};
 pub use reason::UnappliedReason;
 pub use rule_layer::RuleLayer;
 pub use sensitivity::{EarlierContract, Exposures, Sensitivity, StandingExposure, SubjectUse};

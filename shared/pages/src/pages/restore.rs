@@ -14,7 +14,7 @@ use registrar_access::{Action, Resource};
 use registrar_api::ErrorCode;
 use registrar_client::{Transport, UndeleteStopped, calls, deleted_with_subject, undelete_versions};
 use registrar_explain::assess::find_returning_misreadings;
-use registrar_explain::exposure::{LatestChange, Returning};
+use registrar_explain::exposure::LatestChange;
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
@@ -133,10 +133,9 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
         return show(page, Some(PageError::invalid("Choose at least one version."))).await;
     };
 
+    let change = Box::pin(LatestChange::by_undelete(&page.api, &subject, &versions)).await?;
     // The versions that were deleted with their subject only restore its history as it was.
     let deleted_together = page.api.call(deleted_with_subject(&name_of(&subject))).await?.deleted_versions;
-    let extent = if versions == deleted_together { Returning::WholeSubject } else { Returning::Versions };
-    let change = Box::pin(LatestChange::by_undelete(&page.api, &subject, &versions, extent)).await?;
     let single: Vec<_> = versions.iter().copied().filter(|version| !deleted_together.contains(version)).collect();
     let misreadings = Box::pin(find_returning_misreadings(&page.api, &name_of(&subject), &single)).await?;
     let way_back = page.to_subject(&subject);

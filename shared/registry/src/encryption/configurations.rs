@@ -69,10 +69,7 @@ impl Registry {
             return Ok(None);
         }
 
-        let previous = match self.latest_content(&state.subject).await? {
-            Some(latest) => Some(latest),
-            None => self.newest_withdrawn(state).await?,
-        };
+        let previous = self.last_latest_content(state).await?;
         let previous = previous.map(|content| Rules { metadata: content.metadata, rule_set: content.rule_set });
         let lost = lost_by_rules(&before, &after, previous.as_ref());
         Ok((!lost.is_empty()).then(|| self.shown_losses(&state.subject, lost)))

@@ -43,41 +43,10 @@ impl Registry {
         if self.may_end_encryption(state.mode()) || state.head.latest >= Some(row.version) {
             return Ok(());
         }
-        let former = match state.head.latest {
-            Some(latest) => self.store.version(&state.subject, latest).await?,
-            None => self.last_served(state, row).await?,
-        };
-        match former {
+        match self.last_latest(&state.subject, &state.head).await? {
             Some(former) if former.version != row.version => self.refuse_plain_latest(state, former, row.version).await,
             _ => Ok(()),
         }
-    }
-
-    /// Returns the newest version of a subject that has no latest one, to compare the `returning` version with. It skips
-    /// those that were withdrawn before the whole subject was deleted, so that the subject can return as it was.
-    async fn last_served(
-        &self,
-        state: &SubjectState,
-        returning: &VersionRow,
-    ) -> Result<Option<VersionRow>, RegistryError> {
-        let SubjectState { subject, head, .. } = state;
-        let counts = |row: &VersionRow| {
-            let is_of_same_delete = returning.is_deleted_with_subject(head) && row.was_deleted_with_subject(head);
-            if is_of_same_delete || row.is_deleted_with_subject(head) {
-                !row.state.is_disabled()
-            } else {
-                row.created_at_revision > head.deleted_through
-            }
-        };
-
-        let Some(number) = head.highest.filter(|highest| *highest != returning.version || !counts(returning)) else {
-            return Ok(None);
-        };
-        let highest = self.store.version(subject, number).await?;
-        if highest.as_ref().is_some_and(counts) {
-            return Ok(highest);
-        }
-        Ok(self.store.nearest_below(subject, number, counts).await?.or(highest))
     }
 
     /// Refuses to make the version `next` the latest in place of the one in `former`, if it encrypts less.
@@ -130,6 +99,17 @@ impl Registry {
     pub(super) async fn latest_content(&self, subject: &Subject) -> Result<Option<SchemaContent>, RegistryError> {
         match self.without_aliases().latest_row(subject).await? {
             Some(row) => self.content_of(subject, row).await,
+            None => Ok(None),
+        }
+    }
+
+    /// Returns the content of the version that producers got last, even if all versions are soft-deleted or disabled.
+    pub(crate) async fn last_latest_content(
+        &self,
+        state: &SubjectState,
+    ) -> Result<Option<SchemaContent>, RegistryError> {
+        match self.last_latest(&state.subject, &state.head).await? {
+            Some(row) => self.content_of(&state.subject, row).await,
             None => Ok(None),
         }
     }

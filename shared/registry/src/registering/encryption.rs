@@ -5,11 +5,9 @@
 
 use super::registration::Registration;
 use crate::encryption::{contract, has_running_rule};
-use crate::protocol::SubjectState;
 use crate::retry::Abort;
 use crate::{ClientRules, Registry, RegistryError};
 use registrar_contracts::{EncryptionRule, HazardKind, encryption_rules, find_ended_encryption, find_misspelt_tags};
-use registrar_model::SchemaContent;
 
 /// The most fields that a refusal describes.
 const MAX_DESCRIBED: usize = 20;
@@ -33,7 +31,7 @@ impl Registry {
             self.refuse_new_version_without_rules(&state.subject, candidate.schema()?, &candidate.content)?;
         }
 
-        let withdrawn = if latest.is_none() { Box::pin(self.newest_withdrawn(state)).await? } else { None };
+        let withdrawn = if latest.is_none() { Box::pin(self.last_latest_content(state)).await? } else { None };
         let old = match latest.as_ref().or(withdrawn.as_ref()).filter(|old| has_running_rule(old)) {
             Some(old) => Some((Box::pin(self.stored(state.subject.context(), old)).await?.schema()?, old)),
             None => None,
@@ -68,15 +66,5 @@ impl Registry {
         self.confirm_unchanged(state).await?;
         self.confirm_latest(&incoming.resolved).await?;
         Err(RegistryError::Incompatible(state.subject.clone(), messages).into())
-    }
-
-    /// Returns the newest version of a subject that has only soft-deleted or disabled ones. Its topic may still have records
-    /// and producers.
-    pub(crate) async fn newest_withdrawn(&self, state: &SubjectState) -> Result<Option<SchemaContent>, RegistryError> {
-        let Some(highest) = state.head.highest.filter(|_| state.head.total > 0) else { return Ok(None) };
-        match self.store.version(&state.subject, highest).await? {
-            Some(row) => self.content_of(&state.subject, row).await,
-            None => Ok(None),
-        }
     }
 }

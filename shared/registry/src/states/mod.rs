@@ -3,6 +3,7 @@
 //! `registering`, since it takes the steps of a registration.
 
 mod change;
+mod last_latest;
 mod predecessor;
 mod refusals;
 mod summary;

@@ -4,8 +4,8 @@
 use super::codec::encode_versions;
 use super::directory::{HAS_MODE, STATE};
 use super::head::{
-    DELETED_BEFORE, DELETED_THROUGH, HAS_REFERENCES, HIGHEST, INCOMING_REFERENCES_REVISION, LATEST, LIVE, MODE,
-    PURGE_REVISION, PURGED, TOTAL,
+    DELETED_BEFORE, DELETED_THROUGH, HAS_REFERENCES, HIGHEST, INCOMING_REFERENCES_REVISION, LIVE, MODE, PURGE_REVISION,
+    PURGED, TOTAL,
 };
 use super::snapshot::SubjectSnapshot;
 use crate::protocol::guards::PlanName;
@@ -67,11 +67,8 @@ fn no_rows(seen: SubjectSnapshot<'_>) -> Vec<Edit> {
 }
 
 fn dead_rows(seen: SubjectSnapshot<'_>) -> Vec<Edit> {
-    let mut edits = vec![
-        Edit::Set(DELETED_THROUGH, number(seen.next_revision())),
-        Edit::Set(LIVE, number(0)),
-        Edit::Remove(LATEST),
-    ];
+    let mut edits = vec![Edit::Set(DELETED_THROUGH, number(seen.next_revision())), Edit::Set(LIVE, number(0))];
+    edits.extend(seen.set_latest(None));
     if seen.head.deleted_through > 0 {
         edits.push(Edit::Set(DELETED_BEFORE, number(seen.head.deleted_through)));
     }

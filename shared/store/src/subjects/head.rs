@@ -15,6 +15,7 @@ pub(crate) const DELETED_BEFORE: &str = "fb";
 pub(crate) const HIGHEST: &str = "mx";
 pub(crate) const LOST_THROUGH: &str = "lo";
 pub(crate) const LATEST: &str = "lt";
+pub(crate) const LAST_LATEST: &str = "ll";
 pub(crate) const LIVE: &str = "lv";
 pub(crate) const TOTAL: &str = "tt";
 pub(crate) const PURGED: &str = "pv";
@@ -49,6 +50,9 @@ pub struct Head {
     pub lost_through: Option<Version>,
     /// The subject's latest version: the highest one that is neither soft-deleted nor disabled.
     pub latest: Option<Version>,
+    /// The version that was the latest when the subject last came to have none. It means nothing while there is a latest
+    /// one. Releases up to 0.13.0 do not record it.
+    pub last_latest: Option<Version>,
     /// How many versions of the subject are not soft-deleted.
     pub live: u64,
     /// How many versions the subject has, including soft-deleted ones.
@@ -98,6 +102,7 @@ impl Head {
             deleted_before: item.count(DELETED_BEFORE)?,
             has_disabled: item.flag(HAS_DISABLED)?,
             incoming_references_revision: item.count(INCOMING_REFERENCES_REVISION)?,
+            last_latest: optional_version(&item, LAST_LATEST)?,
             lost_through: optional_version(&item, LOST_THROUGH)?,
             latest: optional_version(&item, LATEST)?,
             live: item.count(LIVE)?,

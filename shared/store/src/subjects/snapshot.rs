@@ -3,7 +3,7 @@
 //! The subject's *head* holds its state, and its *revision* grows with every write (`docs/internals/storage.md#terms`).
 
 use super::directory::{ALIAS, STATE, state_of};
-use super::head::{APART, CONFIG, Head, MODE, REVISION};
+use super::head::{APART, CONFIG, Head, LAST_LATEST, LATEST, MODE, REVISION};
 use crate::Layout;
 use crate::protocol::key::{Key, Scope};
 use crate::protocol::plan::{Guard, GuardName, Plan};
@@ -88,6 +88,15 @@ impl SubjectSnapshot<'_> {
         edits.push(Edit::Set(REVISION, number(self.next_revision())));
         guards.push(Guard::new(GuardName::HeadRevision, Condition::Counts(REVISION, self.head.revision)));
         plan.push(Key::Head(self.subject.clone()), Change::Update(edits), guards);
+    }
+
+    /// Returns the edits of the head that make `latest` the latest version. With `None`, they record which one it was.
+    pub(crate) fn set_latest(&self, latest: Option<Version>) -> Vec<Edit> {
+        let mut edits = vec![set_version(LATEST, latest)];
+        if latest.is_none() && self.head.latest.is_some() {
+            edits.push(set_version(LAST_LATEST, self.head.latest));
+        }
+        edits
     }
 
     /// Removes the subject's configuration and mode, which it loses with its last version (rest-api.md §6.7). Returns

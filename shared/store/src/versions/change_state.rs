@@ -18,8 +18,8 @@ use super::state;
 use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
-use crate::subjects::head::{HAS_DISABLED, LATEST};
-use crate::subjects::snapshot::{SubjectSnapshot, set_version};
+use crate::subjects::head::HAS_DISABLED;
+use crate::subjects::snapshot::SubjectSnapshot;
 use crate::table::attributes::{number, text};
 use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{DatedState, Version};
@@ -47,7 +47,7 @@ pub fn set_state(change: &StateChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::SetState);
     let seen = change.seen;
 
-    let mut head_edits = vec![set_version(LATEST, change.latest)];
+    let mut head_edits = seen.set_latest(change.latest);
     if change.state.is_disabled() {
         head_edits.push(Edit::Set(HAS_DISABLED, Value::Flag(true)));
     }

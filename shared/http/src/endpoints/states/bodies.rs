@@ -81,6 +81,7 @@ pub(crate) fn show_summary(summary: &SubjectSummary) -> api::SubjectSummary<'_> 
         disabled_versions: with(VersionState::Disabled),
         deleted_versions: summary.deleted.iter().map(|version| version.get()).collect(),
         deleted_with_subject: None,
+        last_latest_version: None,
         compatibility_level: summary.level.map(|level| level.name().into()),
         mode: summary.mode.map(|mode| mode.name().into()),
         own_level: summary.level.is_some() && summary.own.level,

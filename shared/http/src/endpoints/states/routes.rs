@@ -17,7 +17,7 @@ use registrar_api::ErrorCode::{
     Disabled, Incompatible, InvalidSchema, InvalidState, InvalidVersion, LegacyIncompatible, SchemaTooLarge,
     SubjectNotFound, VersionNotFound,
 };
-use registrar_model::{Update, VersionSpec, VersionState};
+use registrar_model::{Update, Version, VersionSpec, VersionState};
 use registrar_registry::{AssumedLive, StatedVersion};
 
 const GROUP: &str = "Versions";
@@ -216,9 +216,14 @@ pub(crate) static SUMMARY: Route = Route::get(
 
 async fn summary(call: Call) -> HandlerResult {
     let mut summary = call.registry().subject_summary(&call.subject(), call.query.flag(&DELETED)).await?;
-    let is_narrowed = call.query.flag(&DELETED_WITH_SUBJECT);
-    if is_narrowed {
-        summary.deleted.clone_from(&summary.deleted_with_subject);
+    if !call.query.flag(&DELETED_WITH_SUBJECT) {
+        return json(&show_summary(&summary));
     }
-    json(&api::SubjectSummary { deleted_with_subject: is_narrowed.then_some(true), ..show_summary(&summary) })
+
+    summary.deleted.clone_from(&summary.deleted_with_subject);
+    let last_latest_version = match summary.latest {
+        Some(_) => None,
+        None => call.registry().last_latest_version(&summary.subject).await?.map(Version::get),
+    };
+    json(&api::SubjectSummary { deleted_with_subject: Some(true), last_latest_version, ..show_summary(&summary) })
 }
