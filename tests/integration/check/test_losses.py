@@ -118,9 +118,14 @@ def test_a_validator_refuses_no_old_record_after_a_quiet_change(registrar, tmp_p
         old, new = (jsonschema.validators.validator_for(schema)(schema, format_checker=formats) for schema in pair)
         refused = next((record for record in records if not new.is_valid(record) and old.is_valid(record)), None)
         assert report["verdict"] in ("compatible", "refused", "incompatible"), report
-        has_warning = bool(report["findings"] or report.get("warnings"))
+        # A finding that declares all old records valid is no warning, so the validator has to agree with it.
+        losses = [one for one in report["findings"] if "Every old record stays valid" not in one["cause"]]
+        has_warning = bool(losses or report.get("warnings"))
         assert has_warning or not refused, (refused, pair)
-        assert has_warning != (report.get("upgrade") in ("any", "consumers-first")), report
+        # An order that the registry's rules allow too is named first.
+        is_only_refused = report["findings"] and not has_warning
+        safe_orders = ("any", "consumers-first", *(["producers-first"] if is_only_refused else []))
+        assert has_warning != (report.get("upgrade") in safe_orders), report
         warned += has_warning
         confirmed += bool(refused)
     # Random records miss some of the values that show a loss.
