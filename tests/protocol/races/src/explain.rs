@@ -172,7 +172,8 @@ struct Entries {
 impl Entries {
     fn add(&mut self, answer: &str) {
         self.orders += 1;
-        for entry in entries(answer) {
+        // A list names a subject once for each of its versions.
+        for entry in BTreeSet::from_iter(entries(answer)) {
             *self.seen.entry(entry.to_owned()).or_default() += 1;
         }
     }

@@ -205,7 +205,8 @@ fn references() -> Vec<Made> {
         ),
         two(
             &["Register.VersionRefs"],
-            &[add("t", R0), delete_one("t", 1), imports("h")],
+            // A registration keeps the newest soft-deleted version of its schema, and replaces the older ones.
+            &[add("t", R0), delete_one("t", 1), add("t", R0), delete_one("t", 2), imports("h")],
             &[add("t", R0)],
             &[hold_by_import()],
         ),
@@ -357,7 +358,7 @@ fn answers() -> Vec<Made> {
         two(&["Step.VersionRefusal"], &[], &[version], &[add("s", R0)]),
         two(&["Step.LatestRead"], &[add("s", R0), add("s", R1), delete_one("s", 2)], &[latest("s")], &[add("s", R2)]),
         two(&["Step.RowCount"], &[add("s", R0), add("s", R1)], &[live], &[delete_one("s", 1), delete_one("s", 2)]),
-        two(&["Step.UsageMoved"], &[add("s", R0), delete("s")], &[users], &[add("s", R0)]),
+        two(&["Step.UsageMoved"], &[add("s", R0), delete_one("s", 1)], &[users], &[add("s", R0), purge_one("s", 1)]),
     ]
 }
 
