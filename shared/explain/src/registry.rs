@@ -25,6 +25,9 @@ pub trait RegistryAccess: Transport<Error: Send> {
 
     /// Returns the error for something in a response that cannot be read or analysed.
     fn unusable(&self, why: &str) -> Self::Error;
+
+    /// Returns the error for a response that lacks `member`, which a registrar of this release would send.
+    fn outdated(&self, member: &str) -> Self::Error;
 }
 
 impl RegistryAccess for RegistryClient {
@@ -36,6 +39,10 @@ impl RegistryAccess for RegistryClient {
 
     fn unusable(&self, why: &str) -> Failure {
         format!("the tags and rules cannot be read: {why}").into()
+    }
+
+    fn outdated(&self, member: &str) -> Failure {
+        Failure::of_old_server(member)
     }
 }
 

@@ -2,9 +2,11 @@
 import json
 import random
 import re
+from dataclasses import replace
 
 import pytest
 
+from serve.stub import forward
 from support.encrypting import ENCRYPT, RULES, SECRET, TAGGED, produce_with_latest, record, toml
 from support.registry import Registry
 from support.schema_trees import said, write
@@ -120,6 +122,22 @@ def test_a_plain_version_that_was_withdrawn_earlier_hides_no_encryption(online, 
     else:
         approve(online, "undelete", f"{SUBJECT}@1")
     assert leaks(registry.url)
+
+
+@pytest.mark.parametrize(("steps", "line"), [
+    ("delete 3, delete", f"undelete {SUBJECT}@1"), ("delete 3, delete", f"undelete {SUBJECT}"),
+    ("disable 1, disable 3, disable 2", f"state {SUBJECT}@1 --set enabled")])
+def test_no_version_returns_through_a_server_that_does_not_name_the_last_latest_one(online, registry, stub, steps, line):
+    def without_the_member(request):
+        response = forward(online.url, request)
+        return replace(response, body=response.body.replace(b'"lastLatestVersion"', b'"somethingElseHere"'))
+
+    add_plain_version(registry)
+    for step in steps.split(", "):
+        withdraw(registry, step)
+
+    assert "upgrade the server first" in said(online(*line.split(), "--url", stub(without_the_member).url), 7)
+    assert registry.ask("GET", f"{VERSIONS}/latest")[0] == 404
 
 
 @pytest.mark.parametrize("way", ["request", "command"])

@@ -110,9 +110,12 @@ impl LatestChange {
     ) -> Result<Self, R::Error> {
         let summary = visible(registry, deleted_with_subject(&subject.to_string())).await?;
         let Some(summary) = summary else { return Ok(Self::default()) };
-        let newest = summary.versions.iter().chain(&summary.deleted_versions).max().copied();
-        let number = summary.last_latest_version.or(newest);
-        let Some(number) = number.filter(|number| *number != returning.number) else { return Ok(Self::default()) };
+        // Another writer may have given the subject a latest version in the meantime.
+        let number = summary.latest_version.or(summary.last_latest_version);
+        let number = number.ok_or_else(|| registry.outdated("lastLatestVersion"))?;
+        if number == returning.number {
+            return Ok(Self::default());
+        }
 
         match RuledVersion::read_even_withdrawn(registry, subject, &number.to_string()).await? {
             Some(former) => Self::within(registry, subject, &former, returning).await,

@@ -167,6 +167,10 @@ impl RegistryAccess for Api<'_> {
     fn unusable(&self, why: &str) -> PageError {
         PageError::unfit(format!("The tags and rules cannot be read: {why}"))
     }
+
+    fn outdated(&self, member: &str) -> PageError {
+        PageError::unfit(format!("The response has no {member}; upgrade the server first."))
+    }
 }
 
 pub(super) fn parse(content: &Content, texts: &[NamedText], strictness: Strictness) -> Result<Schema, PageError> {
